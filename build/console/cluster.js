@@ -71,9 +71,9 @@ export class Cluster {
   /** @param {string} path @param {BodyInit} body @param {string} type */
   async #store(path, body, type) {
     const headers = {"Content-Type": type, traceparent: `00-${TRACE_ID}-00f067aa0ba902b7-01`};
-    const answer = await this.request(path, {method: "PUT", headers, body});
-    if (!answer.ok) {
-      throw new Error(`${path} was not stored: ${await answer.text()}`);
+    const response = await this.request(path, {method: "PUT", headers, body});
+    if (!response.ok) {
+      throw new Error(`${path} was not stored: ${await response.text()}`);
     }
   }
 }

@@ -1,12 +1,12 @@
 // Unit tests of the keys page's addresses, and of counts and clears, without a browser.
 import assert from "node:assert/strict";
 import {test} from "node:test";
-import {cliCommand, hasDots, hashOf, parse, query, valuePath} from "./ui/address.js";
+import {cliCommand, hasDotSegment, hashOf, parseAddress, queryString, valuePath} from "./ui/address.js";
 import {mergeHotKeys} from "./ui/metrics.js";
 import {runSteps, describeClear, describeCount, emptyTotals} from "./ui/steps.js";
 
 /** @param {string} path */
-const addressOf = (path) => parse(path.split("/"));
+const addressOf = (path) => parseAddress(path.split("/"));
 
 test("every kind of address survives parsing and formatting", () => {
   for (const path of [
@@ -37,7 +37,7 @@ test("a plain key, an item and a collection have different addresses", () => {
 
 test("strong keys have addresses of their own, without sort keys or collections", () => {
   /** @param {string} path */
-  const strong = (path) => parse(path.split("/"), true);
+  const strong = (path) => parseAddress(path.split("/"), true);
   for (const path of ["b", "b//p", "b///locks", "b//p/locks", "b/%FF"]) {
     assert.equal(hashOf(strong(path)), `#/strong/${path}`);
   }
@@ -53,11 +53,11 @@ test("strong keys have addresses of their own, without sort keys or collections"
 test("a crafted link cannot change a request", () => {
   assert.equal(valuePath(addressOf("b/k?force=true/\\")), "v1/items/b/k%3Fforce%3Dtrue/%5C");
   assert.equal(
-    query({prefix: addressOf("b//a&w=1+").prefix, reverse: false, cursor: "", limit: 5}),
+    queryString({prefix: addressOf("b//a&w=1+").prefix, reverse: false, cursor: "", limit: 5}),
     "?prefix=a%26w%3D1%2B&limit=5",
   );
   assert.deepEqual(
-    ["b/%2e%2E/", "b/k/.", "b/k//.."].map((path) => hasDots(addressOf(path))),
+    ["b/%2e%2E/", "b/k/.", "b/k//.."].map((path) => hasDotSegment(addressOf(path))),
     [true, true, false],
   );
 });

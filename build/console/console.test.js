@@ -1,10 +1,10 @@
 // Unit tests of the console's logic, without a browser.
 import assert from "node:assert/strict";
 import {test} from "node:test";
-import {path, roundAbove} from "./ui/chart.js";
-import {loadBetween, budgets, mergeHotKeys, perSecond, quantile, parseScrape, findSlowDisk} from "./ui/metrics.js";
-import {bytes, bytesOf, escaped, escapedBytes, segment, shortNames} from "./ui/text.js";
-import {previewStart, differing, indented, isEditable, firstDifference, readable} from "./ui/value.js";
+import {svgPath, roundUpScale} from "./ui/chart.js";
+import {loadBetween, mergeBudgets, mergeHotKeys, perSecond, quantile, parseScrape, findSlowDisk} from "./ui/metrics.js";
+import {formatBytes, percentDecode, renderText, renderBytes, percentEncode, shortenNodeNames} from "./ui/text.js";
+import {previewStart, differingLines, indentJson, isEditable, firstDifference, displayText} from "./ui/value.js";
 
 /** @param {preact.ComponentChildren[]} parts */
 const plainText = (parts) =>
@@ -13,33 +13,39 @@ const plainText = (parts) =>
     .join("");
 
 test("invisible characters in a name are escaped", () => {
-  assert.equal(plainText(escaped("a\u202Eb\u0000\n<script>")), "a[\\u{202e}]b[\\x00\\x0a]<script>");
-  assert.equal(plainText(escaped("one\ntwo\tthree\r", true)), "one\ntwo\tthree[\\x0d]");
-  assert.equal(plainText(escaped("Grüße, 世界 👋")), "Grüße, 世界 👋");
+  assert.equal(plainText(renderText("a\u202Eb\u0000\n<script>")), "a[\\u{202e}]b[\\x00\\x0a]<script>");
+  assert.equal(plainText(renderText("one\ntwo\tthree\r", true)), "one\ntwo\tthree[\\x0d]");
+  assert.equal(plainText(renderText("Grüße, 世界 👋")), "Grüße, 世界 👋");
 });
 
 test("binary data is shown as escaped bytes", () => {
-  assert.equal(plainText(escapedBytes(Uint8Array.of(0x61, 0xff, 0x00, 0x62))), "a[\\xff\\x00]b");
+  assert.equal(plainText(renderBytes(Uint8Array.of(0x61, 0xff, 0x00, 0x62))), "a[\\xff\\x00]b");
 });
 
 test("any name survives percent-encoding and decoding", () => {
   const all = Uint8Array.from({length: 256}, (_, byte) => byte);
-  assert.deepEqual(bytesOf(segment(all)), all);
-  assert.equal(segment("a/b ü%"), "a%2Fb%20%C3%BC%25");
+  assert.deepEqual(percentDecode(percentEncode(all)), all);
+  assert.equal(percentEncode("a/b ü%"), "a%2Fb%20%C3%BC%25");
 });
 
 test("sizes use binary units", () => {
-  assert.deepEqual([0, 1023, 1024, 1536, 5 * 1024 ** 3].map(bytes), ["0 B", "1,023 B", "1 KiB", "1.5 KiB", "5 GiB"]);
+  assert.deepEqual([0, 1023, 1024, 1536, 5 * 1024 ** 3].map(formatBytes), [
+    "0 B",
+    "1,023 B",
+    "1 KiB",
+    "1.5 KiB",
+    "5 GiB",
+  ]);
 });
 
 test("JSON is indented without losing digits", () => {
   const text = '{"id": 12345678901234567890, "a":["x: [1]",{}], "e":"\\""}';
   assert.equal(
-    readable(new TextEncoder().encode(text), "application/json"),
+    displayText(new TextEncoder().encode(text), "application/json"),
     '{\n  "id": 12345678901234567890,\n  "a": [\n    "x: [1]",\n    {}\n  ],\n  "e": "\\""\n}',
   );
-  assert.equal(indented("[]"), "[]");
-  assert.equal(readable(new TextEncoder().encode("{no json"), "application/json"), "{no json");
+  assert.equal(indentJson("[]"), "[]");
+  assert.equal(displayText(new TextEncoder().encode("{no json"), "application/json"), "{no json");
 });
 
 test("a value that a textarea would alter is not editable", () => {
@@ -50,7 +56,7 @@ test("a value that a textarea would alter is not editable", () => {
 });
 
 test("lines that differ between siblings are highlighted", () => {
-  assert.deepEqual([...differing(['[\n  "a",\n  "b"\n]', '[\n  "a"\n]'])], ['"b"']);
+  assert.deepEqual([...differingLines(['[\n  "a",\n  "b"\n]', '[\n  "a"\n]'])], ['"b"']);
 });
 
 /** @param {number} seconds @param {number[]} fsyncCounts counts of fsyncs below 1 ms, below 100 ms, and in total */
@@ -73,8 +79,8 @@ test("rates and latencies are computed between two readings", () => {
   assert.equal(load.counts.reads, 50);
   assert.equal(load.counts.errors, 5);
   assert.equal(perSecond([load, load], "reads"), 20);
-  assert.equal(quantile(load.times.fsync, 0.5), 0.001);
-  assert.equal(quantile(load.times.fsync, 0.75), 0.0505);
+  assert.equal(quantile(load.histograms.fsync, 0.5), 0.001);
+  assert.equal(quantile(load.histograms.fsync, 0.75), 0.0505);
   assert.equal(quantile({bounds: [1, Infinity], counts: [0, 3]}, 0.99), 1);
   assert.equal(quantile({bounds: [1], counts: [0]}, 0.99), null);
 });
@@ -96,23 +102,23 @@ test("a slow disk is reported only if it is an outlier", () => {
     parseScrape(metricsText(2, [0, 100, 100]), 1_000),
   );
   assert.ok(fast && slow);
-  const tick = {at: 1_000, loads: {n1: fast, n2: slow, n3: fast}};
-  assert.equal(findSlowDisk([tick], ["n1", "n2", "n3"])?.node, "n2");
-  assert.equal(findSlowDisk([{...tick, loads: {n1: slow, n2: slow, n3: slow}}], ["n1", "n2", "n3"]), null);
-  assert.equal(findSlowDisk([{...tick, loads: {n1: fast, n2: fast, n3: fast}}], ["n1", "n2", "n3"]), null);
+  const sample = {at: 1_000, loads: {n1: fast, n2: slow, n3: fast}};
+  assert.equal(findSlowDisk([sample], ["n1", "n2", "n3"])?.node, "n2");
+  assert.equal(findSlowDisk([{...sample, loads: {n1: slow, n2: slow, n3: slow}}], ["n1", "n2", "n3"]), null);
+  assert.equal(findSlowDisk([{...sample, loads: {n1: fast, n2: fast, n3: fast}}], ["n1", "n2", "n3"]), null);
 });
 
 test("a line has a gap if samples are missing", () => {
   const times = [0, 15_000, 30_000, 45_000, 60_000];
   assert.equal(
-    path(times, [1, 2, null, 0, 1], {from: 0, to: 60_000, top: 2}),
+    svgPath(times, [1, 2, null, 0, 1], {from: 0, to: 60_000, top: 2}),
     "M0.00 50.00L25.00 0.00M75.00 100.00L100.00 50.00",
   );
   assert.equal(
-    path([0, 10_000, 50_000, 60_000], [1, 1, 2, 2], {from: 0, to: 100_000, top: 2}),
+    svgPath([0, 10_000, 50_000, 60_000], [1, 1, 2, 2], {from: 0, to: 100_000, top: 2}),
     "M0.00 50.00L10.00 50.00M50.00 0.00L60.00 0.00",
   );
-  assert.deepEqual([0.013, 7, 99.9, 100].map(roundAbove), [0.02, 8, 100, 100]);
+  assert.deepEqual([0.013, 7, 99.9, 100].map(roundUpScale), [0.02, 8, 100, 100]);
 });
 
 test("a hot key is found even if its requests go to several nodes", () => {
@@ -140,17 +146,17 @@ test("long siblings are shown from their first difference", () => {
 });
 
 test("node names with a common prefix stay distinct on the ring", () => {
-  assert.deepEqual(shortNames(["gramme-1", "gramme-10"]), ["1", "10"]);
-  assert.deepEqual(shortNames(["n1", "n2"]), ["n1", "n2"]);
-  assert.deepEqual(shortNames(["db-eu-1.example.com", "db-us-1.example.com"]), ["eu-1", "us-1"]);
-  assert.deepEqual(shortNames(["berlin"]), ["berl"]);
+  assert.deepEqual(shortenNodeNames(["gramme-1", "gramme-10"]), ["1", "10"]);
+  assert.deepEqual(shortenNodeNames(["n1", "n2"]), ["n1", "n2"]);
+  assert.deepEqual(shortenNodeNames(["db-eu-1.example.com", "db-us-1.example.com"]), ["eu-1", "us-1"]);
+  assert.deepEqual(shortenNodeNames(["berlin"]), ["berl"]);
 });
 
 test("a bucket's error budget combines all nodes", () => {
   const objective = {bucket: "b", objective: /** @type {const} */ ("availability"), allowed: 0.01};
-  const merged = budgets([
+  const merged = mergeBudgets([
     {objectives: [{...objective, requests: 1_000, missed: 8, hourRequests: 100, hourMissed: 2}]},
     {objectives: [{...objective, requests: 1_000, missed: 2, hourRequests: 100, hourMissed: 0}]},
   ]);
-  assert.deepEqual(merged.get("b"), [{allowed: 0.01, withinMillis: undefined, left: 0.5, burnRate: 1}]);
+  assert.deepEqual(merged.get("b"), [{allowed: 0.01, withinMillis: undefined, remaining: 0.5, burnRate: 1}]);
 });

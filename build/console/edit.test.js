@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import {test} from "node:test";
 import {bytesToStore, deadlineOf, draftOf, jsonError, ttlQuery} from "./ui/edit.js";
-import {readable} from "./ui/value.js";
+import {displayText} from "./ui/value.js";
 
 const JSON_TYPE = "application/json";
 const LATIN = 'text/plain; charset="ISO-8859-1"';
@@ -14,12 +14,12 @@ const raw = (text) => Uint8Array.from(text, (character) => character.charCodeAt(
  * Opens a value, edits it and returns the stored bytes, one character per byte.
  * @param {string} stored one character per byte
  * @param {string} type
- * @param {(shown: string) => string} change
+ * @param {(editorText: string) => string} change
  */
 function edit(stored, type, change, newType = type) {
   const draft = draftOf(raw(stored), type);
   assert.ok(draft);
-  return String.fromCharCode(...bytesToStore(draft, change(draft.shown), newType));
+  return String.fromCharCode(...bytesToStore(draft, change(draft.editorText), newType));
 }
 
 test("storing without typing keeps every byte, with the line endings of any browser", () => {
@@ -60,7 +60,7 @@ test("lines keep their endings around edits", () => {
 });
 
 test("JSON keeps its layout and byte-order mark", () => {
-  assert.equal(draftOf(raw('{"a":1}'), JSON_TYPE)?.shown, '{\n  "a": 1\n}');
+  assert.equal(draftOf(raw('{"a":1}'), JSON_TYPE)?.editorText, '{\n  "a": 1\n}');
   assert.equal(
     edit('{"a b":1,"c":1.0}\n', JSON_TYPE, (text) => text.replace("1", "2")),
     '{"a b":2,"c":1.0}\n',
@@ -72,7 +72,7 @@ test("JSON keeps its layout and byte-order mark", () => {
 });
 
 test("text is encoded in the charset of the chosen type, or refused", () => {
-  assert.equal(readable(raw("caf\xe9"), LATIN), "café");
+  assert.equal(displayText(raw("caf\xe9"), LATIN), "café");
   assert.equal(
     edit("tea", LATIN, () => "café"),
     "caf\xe9",

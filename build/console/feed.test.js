@@ -1,14 +1,14 @@
 // Unit tests of the Feed page's rows, without a browser.
 import assert from "node:assert/strict";
 import {test} from "node:test";
-import {MAX_ROWS, apply, emptyLog} from "./ui/rows.js";
+import {MAX_ROWS, applyFeedLine, emptyLog} from "./ui/rows.js";
 
 const CURSOR = '{"type":"cursor","cursor":"C","behindMillis":0}';
 
 /** @param {string[]} lines */
 function logOf(...lines) {
   const log = emptyLog();
-  lines.forEach((line) => apply(log, line, 0));
+  lines.forEach((line) => applyFeedLine(log, line, 0));
   return log;
 }
 
@@ -56,5 +56,5 @@ test("long values, binary values and many siblings are abbreviated", () => {
 });
 
 test("an error line returns its problem", () => {
-  assert.deepEqual(apply(emptyLog(), '{"type":"error","problem":{"status":410}}', 0), {status: 410});
+  assert.deepEqual(applyFeedLine(emptyLog(), '{"type":"error","problem":{"status":410}}', 0), {status: 410});
 });

@@ -40,7 +40,7 @@ async function open(path) {
   return {page, devTools, startedAt};
 }
 
-/** @param {Awaited<ReturnType<typeof open>>} one @returns {Promise<string>} the page's size after garbage collection */
+/** @param {Awaited<ReturnType<typeof open>>} tab @returns {Promise<string>} the page's size after garbage collection */
 async function checkPageSize({page, devTools, startedAt}) {
   assert.equal(await page.evaluate(() => performance.timeOrigin), startedAt, "the page was reloaded");
   await devTools.send("HeapProfiler.collectGarbage");
@@ -98,7 +98,7 @@ try {
     const options = Math.random() < 0.5 ? {method: "PUT", body: "x"} : {};
     void cluster
       .request(path, options, STABLE_NODE)
-      .then((answer) => answer.arrayBuffer())
+      .then((response) => response.arrayBuffer())
       .catch(() => {});
   }, 300);
   const overview = await open("");

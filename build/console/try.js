@@ -175,8 +175,8 @@ const steps = [
       /** @param {string} key */
       const stored = async (key) => {
         await waitForText(/^Stored, durable/u);
-        const answer = await cluster.request(`/v1/kv/edits/${key}`);
-        return {bytes: String.fromCharCode(...new Uint8Array(await answer.arrayBuffer())), headers: answer.headers};
+        const response = await cluster.request(`/v1/kv/edits/${key}`);
+        return {bytes: String.fromCharCode(...new Uint8Array(await response.arrayBuffer())), headers: response.headers};
       };
       await cluster.put("edits/lines?ttl=1h", "\ufeffa\r\nb\nc\r\n");
       await store("lines", "a\nb\nC\n");

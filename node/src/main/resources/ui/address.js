@@ -8,7 +8,7 @@
  *   #/strong/BUCKET//PREFIX/locks        a bucket's strong keys; `locks` shows only the held locks
  *   #/strong/BUCKET/KEY                  a strong key or a lock
  */
-import {bytesOf, nameIn, segment} from "./text.js";
+import {percentDecode, encodedNameOf, percentEncode} from "./text.js";
 
 /**
  * @typedef {object} Address
@@ -27,9 +27,9 @@ import {bytesOf, nameIn, segment} from "./text.js";
  * @param {string[]} path the segments after #/keys/ or #/strong/
  * @returns {Address}
  */
-export function parse(path, strong = false) {
+export function parseAddress(path, strong = false) {
   // Encode the segments again, so that a crafted link cannot add parameters to a request or syntax to a command.
-  const [bucket = "", key = "", ...rest] = path.map((part) => segment(bytesOf(part)));
+  const [bucket = "", key = "", ...rest] = path.map((part) => percentEncode(percentDecode(part)));
   const sort = key === "" || strong ? "" : (rest[0] ?? "");
   const collection = key !== "" && !strong && rest[0] === "";
   const [prefix = "", option] = key === "" ? rest : collection ? rest.slice(1) : [];
@@ -38,7 +38,7 @@ export function parse(path, strong = false) {
 }
 
 /**
- * The inverse of {@link parse}.
+ * The inverse of {@link parseAddress}.
  * @param {Partial<Address>} address
  * @param {string} [page]
  */
@@ -60,10 +60,12 @@ export function hashOf(address, page = address.strong ? "#/strong" : "#/keys") {
  * @returns {string} the segments of the entry's address, joined by slashes
  */
 export const encodedPathOf = (document) =>
-  [nameIn(document, "bucket"), nameIn(document, "key"), nameIn(document, "sort")].filter(Boolean).join("/");
+  [encodedNameOf(document, "bucket"), encodedNameOf(document, "key"), encodedNameOf(document, "sort")]
+    .filter(Boolean)
+    .join("/");
 
 /** Browsers normalise the segments `.` and `..` away, however they are encoded. @param {Address} address */
-export const hasDots = ({bucket, key, sort}) => [bucket, key, sort].some((part) => part === "." || part === "..");
+export const hasDotSegment = ({bucket, key, sort}) => [bucket, key, sort].some((part) => part === "." || part === "..");
 
 /** Returns the path of the API for a key or an item. @param {Address} address */
 export const valuePath = ({bucket, key, sort, strong}) =>
@@ -73,17 +75,17 @@ export const valuePath = ({bucket, key, sort, strong}) =>
  * Builds a query string, without the parameters that are empty or false.
  * @param {Record<string, string | number | boolean>} parameters with percent-encoded values
  */
-export function query(parameters) {
-  const given = Object.entries(parameters).filter(([, value]) => value !== "" && value !== false);
-  return given.map(([name, value], i) => `${i === 0 ? "?" : "&"}${name}=${value}`).join("");
+export function queryString(parameters) {
+  const present = Object.entries(parameters).filter(([, value]) => value !== "" && value !== false);
+  return present.map(([name, value], i) => `${i === 0 ? "?" : "&"}${name}=${value}`).join("");
 }
 
 /** Quotes encoded names as one word for Bash or zsh. @param {string} names */
-const shellWord = (names) => (/[%~]/u.test(names) ? `$'${names.replaceAll("%", "\\x")}'` : names);
+const shellQuote = (names) => (/[%~]/u.test(names) ? `$'${names.replaceAll("%", "\\x")}'` : names);
 
 /** Returns the CLI command that shows an address. @param {Address} address */
 export function cliCommand({bucket, key, sort, collection, strong}) {
   const verb = key === "" ? "list" : collection ? "range" : "get";
-  const target = shellWord(key === "" ? bucket : `${bucket}/${key}`);
-  return `gramme ${verb}${strong ? " --strong" : ""}${sort && ` --sort=${shellWord(sort)}`}${bucket.startsWith("-") ? " --" : ""} ${target}`;
+  const target = shellQuote(key === "" ? bucket : `${bucket}/${key}`);
+  return `gramme ${verb}${strong ? " --strong" : ""}${sort && ` --sort=${shellQuote(sort)}`}${bucket.startsWith("-") ? " --" : ""} ${target}`;
 }

@@ -1,17 +1,17 @@
 /** The HTTP client for the node that serves this page. */
-import {change} from "./state.js";
+import {updateState} from "./state.js";
 
 /** Relative, because a proxy may add a path prefix. */
 const ROOT = new URL("..", document.baseURI);
 const TOKEN_STORAGE_KEY = "gramme.token";
-const TIMEOUT_MILLIS = 8_000;
+const DEFAULT_TIMEOUT_MILLIS = 8_000;
 /** The timeout for transfers that may be megabytes on a mobile network. */
 export const LONG_TIMEOUT_MILLIS = 60_000;
 /** The timeout of a stream. The node sends a heartbeat at least every 15 seconds. */
-const IDLE_TIMEOUT_MILLIS = 40_000;
+const STREAM_IDLE_TIMEOUT_MILLIS = 40_000;
 
 /** A failed request, with the node's error message. */
-export class ApiError extends Error {
+export class RequestError extends Error {
   /**
    * @param {number} status 0 if there was no response
    * @param {string} type the problem type
@@ -27,7 +27,7 @@ export class ApiError extends Error {
 }
 
 /**
- * @typedef {object} Options
+ * @typedef {object} RequestOptions
  * @property {string} [method]
  * @property {string} [node] the target node; this one by default
  * @property {Record<string, string>} [headers]
@@ -37,13 +37,13 @@ export class ApiError extends Error {
  */
 
 /** @param {number} millis */
-export const pause = (millis) =>
-  new Promise((resume) => {
-    setTimeout(resume, millis);
+export const sleep = (millis) =>
+  new Promise((resolve) => {
+    setTimeout(resolve, millis);
   });
 
 /** @returns {string} */
-export function token() {
+export function accessToken() {
   return sessionStorage.getItem(TOKEN_STORAGE_KEY) ?? "";
 }
 
@@ -51,7 +51,7 @@ export function token() {
  * Stores the access token in session storage only, so it is gone when the tab closes.
  * @param {string} text the token, or an empty string to remove it
  */
-export function keepToken(text) {
+export function storeToken(text) {
   if (text) {
     sessionStorage.setItem(TOKEN_STORAGE_KEY, text);
   } else {
@@ -59,37 +59,37 @@ export function keepToken(text) {
   }
 }
 
-/** @param {Options["body"]} body */
-function isPlain(body) {
+/** @param {RequestOptions["body"]} body */
+function isPlainObject(body) {
   return typeof body === "object" && Object.getPrototypeOf(body) === Object.prototype;
 }
 
 /**
- * Sends a request. A failure is thrown as a {@link ApiError}.
+ * Sends a request. A failure is thrown as a {@link RequestError}.
  * @param {string} path percent-encoded, without the leading slash
- * @param {Options} [options]
+ * @param {RequestOptions} [options]
  * @returns {Promise<Response>}
  */
 export async function send(path, options = {}) {
-  const used = token();
+  const sentToken = accessToken();
   const url = new URL(path, ROOT);
   if (options.node) {
     url.searchParams.set("node", options.node);
   }
   /** @type {Record<string, string>} */
   const headers = {...options.headers};
-  if (used) {
-    headers.Authorization = `Bearer ${used}`;
+  if (sentToken) {
+    headers.Authorization = `Bearer ${sentToken}`;
   }
-  const timeoutMillis = options.timeoutMillis ?? TIMEOUT_MILLIS;
+  const timeoutMillis = options.timeoutMillis ?? DEFAULT_TIMEOUT_MILLIS;
   const signal = options.signal ?? (timeoutMillis > 0 ? AbortSignal.timeout(timeoutMillis) : undefined);
-  const body = isPlain(options.body)
+  const body = isPlainObject(options.body)
     ? JSON.stringify(options.body)
     : /** @type {BodyInit | undefined} */ (options.body);
   /** @type {Response} */
-  let answer;
+  let response;
   try {
-    answer = await fetch(url, {
+    response = await fetch(url, {
       method: options.method ?? "GET",
       headers,
       body,
@@ -98,103 +98,103 @@ export async function send(path, options = {}) {
       credentials: "omit",
     });
   } catch (error) {
-    const late = error instanceof DOMException && error.name === "TimeoutError";
-    const what = late ? "the node did not respond in time" : "the node cannot be reached";
+    const timedOut = error instanceof DOMException && error.name === "TimeoutError";
+    const message = timedOut ? "the node did not respond in time" : "the node cannot be reached";
     const isWrite = (options.method ?? "GET") !== "GET";
-    throw new ApiError(
+    throw new RequestError(
       0,
       "unreachable",
-      isWrite ? `${what}; the change may have taken effect, so check before you retry` : what,
+      isWrite ? `${message}; the change may have taken effect, so check before you retry` : message,
     );
   }
   // Status 300 (siblings) is a success too.
-  if (answer.ok || answer.status === 300) {
-    return answer;
+  if (response.ok || response.status === 300) {
+    return response;
   }
-  const refused = errorOf(
-    answer.status,
-    await answer.json().catch(() => ({})),
-    answer.headers.get("Gramme-Context") ?? "",
+  const error = toRequestError(
+    response.status,
+    await response.json().catch(() => ({})),
+    response.headers.get("Gramme-Context") ?? "",
   );
-  if (refused.status === 401 && used === token()) {
-    change({signIn: refused.message});
+  if (error.status === 401 && sentToken === accessToken()) {
+    updateState({signIn: error.message});
   }
-  throw refused;
+  throw error;
 }
 
 /**
  * @param {number} status
  * @param {Record<string, any>} problem
  */
-export function errorOf(status, problem, context = "") {
+export function toRequestError(status, problem, context = "") {
   const detail = typeof problem.detail === "string" ? problem.detail : `the node responded with status ${status}`;
-  return new ApiError(status, String(problem.type ?? "").replace(/^.*\//u, ""), detail, context);
+  return new RequestError(status, String(problem.type ?? "").replace(/^.*\//u, ""), detail, context);
 }
 
 /**
  * Reads a stream of messages until it ends or times out. It uses fetch, because EventSource cannot send a token.
  * @param {string} path
- * @param {Options & {signal: AbortSignal}} options
+ * @param {RequestOptions & {signal: AbortSignal}} options
  * @param {string} separator
- * @param {(messages: string[]) => void} receive is first called without messages, when the response begins
+ * @param {(messages: string[]) => void} onMessages is first called without messages, when the response begins
  */
-export async function stream(path, options, separator, receive) {
-  const ending = new AbortController();
-  const end = () => ending.abort();
-  options.signal.addEventListener("abort", end);
-  let silence = setTimeout(end, IDLE_TIMEOUT_MILLIS);
+export async function readStream(path, options, separator, onMessages) {
+  const controller = new AbortController();
+  const abort = () => controller.abort();
+  options.signal.addEventListener("abort", abort);
+  let idleTimer = setTimeout(abort, STREAM_IDLE_TIMEOUT_MILLIS);
   try {
-    const answer = await send(path, {...options, signal: ending.signal});
-    receive([]);
-    const reader = /** @type {ReadableStream<Uint8Array>} */ (answer.body).getReader();
+    const response = await send(path, {...options, signal: controller.signal});
+    onMessages([]);
+    const reader = /** @type {ReadableStream<Uint8Array>} */ (response.body).getReader();
     const decoder = new TextDecoder();
     let text = "";
     for (let part = await reader.read(); !part.done; part = await reader.read()) {
-      clearTimeout(silence);
-      silence = setTimeout(end, IDLE_TIMEOUT_MILLIS);
+      clearTimeout(idleTimer);
+      idleTimer = setTimeout(abort, STREAM_IDLE_TIMEOUT_MILLIS);
       const messages = (text + decoder.decode(part.value, {stream: true})).split(separator);
       text = messages.pop() ?? "";
-      receive(messages);
+      onMessages(messages);
     }
   } finally {
-    options.signal.removeEventListener("abort", end);
-    clearTimeout(silence);
-    end();
+    options.signal.removeEventListener("abort", abort);
+    clearTimeout(idleTimer);
+    abort();
   }
 }
 
 /**
  * Like {@link send}, but parses the response as JSON.
  * @param {string} path
- * @param {Options} [options]
+ * @param {RequestOptions} [options]
  * @returns {Promise<any>}
  */
-export async function json(path, options) {
-  const answer = await send(path, options);
-  return answer.status === 204 ? null : answer.json();
+export async function fetchJson(path, options) {
+  const response = await send(path, options);
+  return response.status === 204 ? null : response.json();
 }
 
 /**
- * Queries the nodes concurrently. Those that fail or do not respond are listed in `silent`.
+ * Queries the nodes concurrently. Those that fail or do not respond are listed in `unresponsive`.
  * @template T
  * @param {string} path
  * @param {string[]} nodes
  * @param {(answer: Response) => Promise<T>} read
- * @returns {Promise<{answers: Record<string, T>, silent: string[]}>}
+ * @returns {Promise<{responses: Record<string, T>, unresponsive: string[]}>}
  */
 export async function queryNodes(path, nodes, read) {
   /** @type {Record<string, T>} */
-  const answers = {};
+  const responses = {};
   /** @type {string[]} */
-  const silent = [];
+  const unresponsive = [];
   await Promise.all(
     nodes.map(async (node) => {
       try {
-        answers[node] = await read(await send(path, {node}));
+        responses[node] = await read(await send(path, {node}));
       } catch {
-        silent.push(node);
+        unresponsive.push(node);
       }
     }),
   );
-  return {answers, silent: silent.sort()};
+  return {responses, unresponsive: unresponsive.sort()};
 }

@@ -1,43 +1,55 @@
 /** Buckets and their settings. */
-import {queryNodes, json} from "./api.js";
+import {queryNodes, fetchJson} from "./api.js";
 import {h} from "./lib/preact.module.js";
-import {budgets} from "./metrics.js";
+import {mergeBudgets} from "./metrics.js";
 import {
-  autofocus,
+  focusFirstField,
   button,
-  choice,
-  empty,
+  selectField,
+  emptyNote,
   field,
   form,
-  head,
-  members,
+  pageHeader,
+  sortedMembers,
   filterList,
-  outcome,
+  actionStatus,
   confirmButton,
-  run,
+  runAction,
   table,
-  visit,
+  loadOnVisit,
 } from "./parts.js";
-import {mayIn, redraw} from "./state.js";
-import {formatLatency, bytes, bytesOf, decoded, name, nameIn, number, segment, span} from "./text.js";
+import {hasBucketPermission, redraw} from "./state.js";
+import {
+  formatLatency,
+  formatBytes,
+  percentDecode,
+  decodeUtf8,
+  renderName,
+  encodedNameOf,
+  formatNumber,
+  percentEncode,
+  formatDuration,
+} from "./text.js";
 
 const REFRESH_MILLIS = 15_000;
 
 /** The settings, by percent-encoded bucket name. @type {Map<string, Record<string, any>>} */
 let settingsByBucket = new Map();
-/** The error budgets, by percent-encoded bucket name. @type {ReturnType<typeof budgets>} */
+/** The error budgets, by percent-encoded bucket name. @type {ReturnType<typeof mergeBudgets>} */
 let budgetsByBucket = new Map();
 /** The bucket whose settings are being edited. @type {Record<string, any> | null} */
-let edited = null;
+let editedBucket = null;
 
 async function load() {
-  const nodes = members().flatMap((member) => (member.reachable ? member.name : []));
-  const [{buckets}, {answers}] = await Promise.all([
-    json("v1/buckets"),
-    queryNodes("v1/admin/objectives", nodes, (answer) => answer.json()),
+  const nodes = sortedMembers().flatMap((member) => (member.reachable ? member.name : []));
+  const [{buckets}, {responses}] = await Promise.all([
+    fetchJson("v1/buckets"),
+    queryNodes("v1/admin/objectives", nodes, (response) => response.json()),
   ]);
-  settingsByBucket = new Map(buckets.map((/** @type {Record<string, any>} */ one) => [nameIn(one, "bucket"), one]));
-  budgetsByBucket = budgets(Object.values(answers));
+  settingsByBucket = new Map(
+    buckets.map((/** @type {Record<string, any>} */ bucket) => [encodedNameOf(bucket, "bucket"), bucket]),
+  );
+  budgetsByBucket = mergeBudgets(Object.values(responses));
 }
 
 /** @type {[string, string, string][]} */
@@ -80,32 +92,33 @@ const SELECT_FIELDS = [
   ],
 ];
 
-/** @param {Record<string, any>} bucket @param {string} what */
-function settingCell(bucket, what) {
-  const value = bucket[what];
+/** @param {Record<string, any>} bucket @param {string} setting */
+function settingCell(bucket, setting) {
+  const value = bucket[setting];
   if (value === null || value === undefined) {
     return h("span", {class: "quiet"}, "default");
   }
-  return what === "ttl"
-    ? span(Number.parseInt(value, 10) / 1000)
-    : what === "maxValueBytes"
-      ? bytes(value)
+  return setting === "ttl"
+    ? formatDuration(Number.parseInt(value, 10) / 1000)
+    : setting === "maxValueBytes"
+      ? formatBytes(value)
       : String(value);
 }
 
 /** @param {string} path */
-async function edit(path) {
+async function openEditor(path) {
   // Fetch the current settings, so that another operator's recent change is not overwritten.
-  edited = await json(`v1/buckets/${path}`);
+  editedBucket = await fetchJson(`v1/buckets/${path}`);
   redraw();
 }
 
 /**
  * Formats a setting for its input field.
  * @param {Record<string, any>} bucket
- * @param {string} what
+ * @param {string} setting
  */
-const settingText = (bucket, what) => (bucket[what] === null || bucket[what] === undefined ? "" : String(bucket[what]));
+const settingText = (bucket, setting) =>
+  bucket[setting] === null || bucket[setting] === undefined ? "" : String(bucket[setting]);
 
 /** @type {[string, string][]} */
 const REGION_OPTIONS = [
@@ -116,51 +129,65 @@ const REGION_OPTIONS = [
 ];
 
 /** @param {Record<string, any>} bucket */
-function settings(bucket) {
-  /** @param {string} what */
-  const textOf = (what) => settingText(bucket, what);
+function settingFields(bucket) {
+  /** @param {string} setting */
+  const currentValue = (setting) => settingText(bucket, setting);
   return [
-    QUORUM_FIELDS.map(([what, label, placeholder]) =>
-      field(label, {name: what, inputMode: "numeric", defaultValue: textOf(what), placeholder}),
+    QUORUM_FIELDS.map(([setting, label, placeholder]) =>
+      field(label, {name: setting, inputMode: "numeric", defaultValue: currentValue(setting), placeholder}),
     ),
-    field("TTL of values", {name: "ttl", defaultValue: textOf("ttl"), placeholder: "no expiry"}, "such as 30m or 7d"),
-    field("Largest value", {name: "maxValueBytes", defaultValue: textOf("maxValueBytes"), placeholder: "1MiB"}),
-    SELECT_FIELDS.map(([what, label, options]) => choice(label, {name: what, value: textOf(what)}, options)),
+    field(
+      "TTL of values",
+      {name: "ttl", defaultValue: currentValue("ttl"), placeholder: "no expiry"},
+      "such as 30m or 7d",
+    ),
+    field("Largest value", {name: "maxValueBytes", defaultValue: currentValue("maxValueBytes"), placeholder: "1MiB"}),
+    SELECT_FIELDS.map(([setting, label, options]) =>
+      selectField(label, {name: setting, value: currentValue(setting)}, options),
+    ),
     // Nodes of older releases have no objectives.
     "availability" in bucket && [
       field(
         "Availability objective",
-        {name: "availability", defaultValue: textOf("availability"), placeholder: "default"},
+        {name: "availability", defaultValue: currentValue("availability"), placeholder: "default"},
         "such as 99.95%",
       ),
       field(
         "Latency objective (p99)",
-        {name: "latency", defaultValue: textOf("latency"), placeholder: "default"},
+        {name: "latency", defaultValue: currentValue("latency"), placeholder: "default"},
         "such as 50ms",
       ),
     ],
     "expiryEvents" in bucket &&
-      choice("Expiry events in change feeds", {name: "expiryEvents", value: textOf("expiryEvents")}, [
+      selectField("Expiry events in change feeds", {name: "expiryEvents", value: currentValue("expiryEvents")}, [
         ["", "default: when the key is purged"],
         ["true", "within two minutes"],
         ["false", "when the key is purged"],
       ]),
     "readRegions" in bucket && [
-      choice("Regions that a read waits for", {name: "readRegions", value: textOf("readRegions")}, REGION_OPTIONS),
-      choice("Regions that a write waits for", {name: "writeRegions", value: textOf("writeRegions")}, REGION_OPTIONS),
+      selectField(
+        "Regions that a read waits for",
+        {name: "readRegions", value: currentValue("readRegions")},
+        REGION_OPTIONS,
+      ),
+      selectField(
+        "Regions that a write waits for",
+        {name: "writeRegions", value: currentValue("writeRegions")},
+        REGION_OPTIONS,
+      ),
     ],
   ];
 }
 
 /** @param {string} path */
 async function reset(path) {
-  await json(`v1/buckets/${path}`, {method: "DELETE"});
+  await fetchJson(`v1/buckets/${path}`, {method: "DELETE"});
   await closeEditor();
   return "Reset.";
 }
 
 async function closeEditor() {
-  edited = null;
+  editedBucket = null;
   await load();
 }
 
@@ -170,10 +197,10 @@ async function closeEditor() {
  * @param {Record<string, string>} fields
  */
 async function save(bucket, fields) {
-  const path = nameIn(bucket, "bucket");
-  const changed = Object.entries(fields).filter(([what, value]) => value.trim() !== settingText(bucket, what));
-  const body = Object.fromEntries(changed.map(([what, value]) => [what, value.trim() || null]));
-  const {pendingNodes = []} = await json(`v1/buckets/${path}`, {method: "PATCH", body: body});
+  const path = encodedNameOf(bucket, "bucket");
+  const changed = Object.entries(fields).filter(([setting, value]) => value.trim() !== settingText(bucket, setting));
+  const body = Object.fromEntries(changed.map(([setting, value]) => [setting, value.trim() || null]));
+  const {pendingNodes = []} = await fetchJson(`v1/buckets/${path}`, {method: "PATCH", body: body});
   await closeEditor();
   return pendingNodes.length > 0
     ? `Saved; ${pendingNodes.join(", ")} will receive the change later.`
@@ -182,19 +209,19 @@ async function save(bucket, fields) {
 
 /** @param {Record<string, any>} bucket */
 function editor(bucket) {
-  const path = nameIn(bucket, "bucket");
+  const path = encodedNameOf(bucket, "bucket");
   return form(
     "bucket",
     (fields) => save(bucket, fields),
-    {class: "card", key: path, ref: autofocus},
-    h("h2", null, "Settings of ", name(path)),
+    {class: "card", key: path, ref: focusFirstField},
+    h("h2", null, "Settings of ", renderName(path)),
     h("p", {class: "quiet"}, "An empty field uses the default. Once it is set, Siblings cannot be changed."),
-    h("div", {class: "fields"}, settings(bucket)),
+    h("div", {class: "fields"}, settingFields(bucket)),
     h(
       "p",
       {class: "buttons"},
       h("button", {class: "main"}, "Save"),
-      button("Cancel", () => void run("bucket", closeEditor)),
+      button("Cancel", () => void runAction("bucket", closeEditor)),
       confirmButton("Reset to defaults", "Reset every setting except siblings?", "bucket", () => reset(path)),
     ),
   );
@@ -204,18 +231,18 @@ function editor(bucket) {
  * Renders the remaining error budget.
  * @param {import("./metrics.js").Budget} budget
  */
-function budget({allowed, withinMillis, left, burnRate}) {
-  const share = `${number((1 - allowed) * 100, 4)} %`;
-  const [tone, text] =
-    left <= 0
+function budgetStatus({allowed, withinMillis, remaining, burnRate}) {
+  const share = `${formatNumber((1 - allowed) * 100, 4)} %`;
+  const [colorClass, text] =
+    remaining <= 0
       ? ["bad", "used up"]
       : burnRate > 1
-        ? ["warning", `${number(left * 100)} % left, burning too fast`]
-        : ["good", `${number(left * 100)} % left`];
+        ? ["warning", `${formatNumber(remaining * 100)} % left, burning too fast`]
+        : ["good", `${formatNumber(remaining * 100)} % left`];
   return h(
     "div",
     {key: withinMillis ?? ""},
-    h("span", {class: `state ${tone}`}, text),
+    h("span", {class: `state ${colorClass}`}, text),
     h(
       "span",
       {class: "quiet"},
@@ -225,18 +252,18 @@ function budget({allowed, withinMillis, left, burnRate}) {
 }
 
 /** @param {string} path */
-function row(path) {
-  const one = settingsByBucket.get(path) ?? {};
-  const text = decoded(bytesOf(path));
+function tableRow(path) {
+  const bucket = settingsByBucket.get(path) ?? {};
+  const text = decodeUtf8(percentDecode(path));
   return {
     key: path,
     cells: [
-      path ? h("a", {href: `#/keys/${path}`}, name(path)) : "all others",
-      ...["r", "w", "siblings", "ttl", "maxValueBytes"].map((what) => settingCell(one, what)),
-      budgetsByBucket.get(path)?.map(budget),
+      path ? h("a", {href: `#/keys/${path}`}, renderName(path)) : "all others",
+      ...["r", "w", "siblings", "ttl", "maxValueBytes"].map((setting) => settingCell(bucket, setting)),
+      budgetsByBucket.get(path)?.map(budgetStatus),
       path !== "" &&
-        mayIn("admin", text ?? "") &&
-        button("Change", () => void run("bucket", () => edit(path)), {
+        hasBucketPermission("admin", text ?? "") &&
+        button("Change", () => void runAction("bucket", () => openEditor(path)), {
           class: "plain",
           "aria-label": `Change ${text ?? path}`,
         }),
@@ -244,25 +271,25 @@ function row(path) {
   };
 }
 
-export function buckets() {
-  visit("buckets", load, REFRESH_MILLIS);
+export function bucketsPage() {
+  loadOnVisit("buckets", load, REFRESH_MILLIS);
   // The entry for all other buckets has an empty name and comes last.
   const all = [...new Set([...settingsByBucket.keys(), ...budgetsByBucket.keys()])].sort(
     (a, b) => Number(a === "") - Number(b === "") || a.localeCompare(b, "en", {numeric: true}),
   );
-  const {shown: visible, control} = filterList("buckets", all, (path) => decoded(bytesOf(path)) ?? path);
+  const {visible: visible, control} = filterList("buckets", all, (path) => decodeUtf8(percentDecode(path)) ?? path);
   return [
-    head(
+    pageHeader(
       "Buckets",
       "A bucket exists as soon as it has a key. This page lists buckets that have settings or are in use.",
     ),
-    outcome("buckets"),
-    outcome("bucket"),
-    edited
-      ? editor(edited)
+    actionStatus("buckets"),
+    actionStatus("bucket"),
+    editedBucket
+      ? editor(editedBucket)
       : form(
           "bucket",
-          (fields) => edit(segment(fields.bucket)),
+          (fields) => openEditor(percentEncode(fields.bucket)),
           {class: "row", key: "new"},
           field("Bucket", {name: "bucket", required: true}),
           h("button", null, "Settings"),
@@ -272,8 +299,8 @@ export function buckets() {
       ? table(
           "Buckets",
           ["Bucket", ".R", ".W", "Siblings", "TTL", "Largest value", "Error budget (30 days)", ""],
-          visible.map(row),
+          visible.map(tableRow),
         )
-      : empty("No bucket has its own settings, so the cluster's defaults apply."),
+      : emptyNote("No bucket has its own settings, so the cluster's defaults apply."),
   ];
 }

@@ -1,19 +1,19 @@
 /** Counts or clears a bucket or a collection, with progress. The work stops when the user leaves the page. */
-import {hashOf, query} from "./address.js";
-import {LONG_TIMEOUT_MILLIS, json} from "./api.js";
+import {hashOf, queryString} from "./address.js";
+import {LONG_TIMEOUT_MILLIS, fetchJson} from "./api.js";
 import {h} from "./lib/preact.module.js";
-import {autofocus, button, field, form, isBusy, outcome, run} from "./parts.js";
-import {mayIn, redraw} from "./state.js";
+import {focusFirstField, button, field, form, isBusy, actionStatus, runAction} from "./parts.js";
+import {hasBucketPermission, redraw} from "./state.js";
 import {runSteps, describeClear, describeCount, emptyTotals} from "./steps.js";
-import {bytesOf, decoded, name} from "./text.js";
+import {percentDecode, decodeUtf8, renderName} from "./text.js";
 
 /** @typedef {import("./address.js").Address} Address */
 /** @typedef {import("./steps.js").Totals} Totals */
 
 /** The word that confirms a clear. A bucket's name would not do, because it may be binary. */
-const WORD = "clear";
+const CONFIRMATION_WORD = "clear";
 
-/** The running count or clear. @type {{place: string, progress: () => string, stopped: boolean} | null} */
+/** The running count or clear. @type {{statusKey: string, progress: () => string, stopped: boolean} | null} */
 let job = null;
 let confirming = false;
 
@@ -28,7 +28,7 @@ function stop() {
 window.addEventListener("hashchange", stop);
 
 /** @param {Address} address */
-const placeOf = (address) => `bulk ${hashOf(address)}`;
+const statusKeyOf = (address) => `bulk ${hashOf(address)}`;
 
 /**
  * @param {Address} address
@@ -37,7 +37,7 @@ const placeOf = (address) => `bulk ${hashOf(address)}`;
  * @param {() => string} progress
  */
 async function runJob(address, route, totals, progress) {
-  const thisJob = {place: placeOf(address), progress, stopped: false};
+  const thisJob = {statusKey: statusKeyOf(address), progress, stopped: false};
   const path = `v1/${route}/${address.bucket}${address.collection ? `/${address.key}` : ""}`;
   const method = route === "clear" ? "POST" : "GET";
   job = thisJob;
@@ -45,7 +45,7 @@ async function runJob(address, route, totals, progress) {
   await runSteps(
     totals,
     (cursor) =>
-      json(path + query({prefix: address.prefix, cursor: encodeURIComponent(cursor)}), {
+      fetchJson(path + queryString({prefix: address.prefix, cursor: encodeURIComponent(cursor)}), {
         method,
         timeoutMillis: LONG_TIMEOUT_MILLIS,
       }),
@@ -89,29 +89,29 @@ async function clear(address, reload) {
  * @param {Address} address
  * @param {() => void} reload
  */
-function confirmation(address, reload) {
+function confirmationForm(address, reload) {
   const {bucket, key, prefix, collection} = address;
   return form(
-    placeOf(address),
+    statusKeyOf(address),
     async (fields) => {
-      if (fields.word.trim().toLowerCase() !== WORD) {
-        throw new Error(`nothing was deleted; type “${WORD}” to confirm`);
+      if (fields.word.trim().toLowerCase() !== CONFIRMATION_WORD) {
+        throw new Error(`nothing was deleted; type “${CONFIRMATION_WORD}” to confirm`);
       }
       return clear(address, reload);
     },
-    {class: "card", key: "confirmation", ref: autofocus},
+    {class: "card", key: "confirmation", ref: focusFirstField},
     h(
       "p",
       null,
-      collection ? ["Delete all items of the collection ", name(key)] : "Delete all keys and items",
-      [" in the bucket ", name(bucket)],
-      prefix && [` whose ${collection ? "sort key" : "key"} starts with `, name(prefix)],
+      collection ? ["Delete all items of the collection ", renderName(key)] : "Delete all keys and items",
+      [" in the bucket ", renderName(bucket)],
+      prefix && [` whose ${collection ? "sort key" : "key"} starts with `, renderName(prefix)],
       "? This cannot be undone.",
     ),
     h(
       "div",
       {class: "row"},
-      field(`Type “${WORD}” to confirm`, {name: "word", required: true}),
+      field(`Type “${CONFIRMATION_WORD}” to confirm`, {name: "word", required: true}),
       h("button", {class: "danger"}, "Delete all"),
       button("Cancel", stop),
     ),
@@ -123,10 +123,10 @@ function confirmation(address, reload) {
  * @param {Address} address a bucket or a collection
  * @param {() => void} reload reloads the list after a clear
  */
-export function bulk(address, reload) {
-  const place = placeOf(address);
-  const bucket = decoded(bytesOf(address.bucket)) ?? "";
-  if (job?.place === place && isBusy(place)) {
+export function bulkControls(address, reload) {
+  const statusKey = statusKeyOf(address);
+  const bucket = decodeUtf8(percentDecode(address.bucket)) ?? "";
+  if (job?.statusKey === statusKey && isBusy(statusKey)) {
     return h(
       "p",
       {class: "buttons"},
@@ -140,13 +140,13 @@ export function bulk(address, reload) {
   };
   return [
     confirming
-      ? confirmation(address, reload)
+      ? confirmationForm(address, reload)
       : h(
           "p",
           {class: "buttons"},
-          button("Count", () => void run(place, () => count(address))),
-          mayIn("read", bucket) && mayIn("write", bucket) && button("Clear", askToConfirm),
+          button("Count", () => void runAction(statusKey, () => count(address))),
+          hasBucketPermission("read", bucket) && hasBucketPermission("write", bucket) && button("Clear", askToConfirm),
         ),
-    outcome(place),
+    actionStatus(statusKey),
   ];
 }

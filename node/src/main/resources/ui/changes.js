@@ -1,25 +1,25 @@
 /** The page for staging ring changes, reviewing their cost, committing them and following their progress. */
-import {queryNodes, json, send} from "./api.js";
+import {queryNodes, fetchJson, send} from "./api.js";
 import {h} from "./lib/preact.module.js";
 import {
   button,
-  choice,
-  empty,
+  selectField,
+  emptyNote,
   field,
   form,
-  head,
-  members,
-  nodeName,
-  outcome,
+  pageHeader,
+  sortedMembers,
+  nodeLink,
+  actionStatus,
   confirmButton,
-  run,
+  runAction,
   section,
   table,
-  visit,
+  loadOnVisit,
 } from "./parts.js";
 import {movesOf} from "./ring.js";
-import {here, may, redraw, shared} from "./state.js";
-import {bytes, count, number, escaped, span} from "./text.js";
+import {localNodeName, hasPermission, redraw, appState} from "./state.js";
+import {formatBytes, formatCount, formatNumber, renderText, formatDuration} from "./text.js";
 
 const REFRESH_MILLIS = 10_000;
 /** The staged plans, by the node on which they were staged. @type {Record<string, PlanDocument>} */
@@ -27,7 +27,7 @@ let plans = {};
 /** Counts changes made from this page, so that stale responses can be ignored. */
 let changeCount = 0;
 /** The action selected in the form. */
-let action = "leave";
+let selectedAction = "leave";
 /** @type {[string, string][]} */
 const ACTIONS = [
   ["leave", "Remove"],
@@ -40,36 +40,39 @@ let initialMoveCount = 0;
 
 async function load() {
   const changeCountAtStart = changeCount;
-  const nodes = members().flatMap((member) => (member.reachable ? member.name : []));
+  const nodes = sortedMembers().flatMap((member) => (member.reachable ? member.name : []));
   // A node without a plan returns an error, so it is skipped like an unreachable one.
-  const {answers} = await queryNodes("v1/admin/plan", nodes, (answer) => answer.json());
+  const {responses} = await queryNodes("v1/admin/plan", nodes, (response) => response.json());
   if (changeCountAtStart === changeCount) {
-    plans = answers;
+    plans = responses;
   }
 }
 
 /** @param {string} node @param {PlanDocument | null} plan */
 function setPlan(node, plan) {
   changeCount++;
-  const others = Object.entries(plans).filter(([name]) => name !== node);
-  plans = Object.fromEntries(plan ? [...others, [node, plan]] : others);
+  const otherPlans = Object.entries(plans).filter(([name]) => name !== node);
+  plans = Object.fromEntries(plan ? [...otherPlans, [node, plan]] : otherPlans);
 }
 
-/** @param {string} what @param {Record<string, any>} body */
-async function stage(what, body) {
-  setPlan(here(), await json(`v1/admin/plan/${what}`, {method: "POST", body: body, timeoutMillis: 30_000}));
+/** @param {string} action @param {Record<string, any>} body */
+async function stage(action, body) {
+  setPlan(
+    localNodeName(),
+    await fetchJson(`v1/admin/plan/${action}`, {method: "POST", body: body, timeoutMillis: 30_000}),
+  );
 }
 
 /** @param {string} node @param {PlanDocument} staged @param {boolean} allowFewer */
 const commit = (node, staged, allowFewer) => async () => {
-  const answer = await json(`v1/admin/plan/commit${allowFewer ? "?allowFewer=true" : ""}`, {
+  const response = await fetchJson(`v1/admin/plan/commit${allowFewer ? "?allowFewer=true" : ""}`, {
     method: "POST",
     node,
     headers: {"If-Match": `"${staged.etag}"`},
     timeoutMillis: 60_000,
   });
   setPlan(node, null);
-  return `Committed as ring version ${answer.epoch}.`;
+  return `Committed as ring version ${response.epoch}.`;
 };
 
 /** @param {string} node */
@@ -80,13 +83,13 @@ const discard = (node) => async () => {
 
 /** @param {string} node @param {PlanDocument} staged */
 function planSection(node, staged) {
-  const admin = may("admin");
+  const admin = hasPermission("admin");
   return section(
-    node === here() ? "Staged, not yet committed" : `Staged on ${node}, not yet committed`,
+    node === localNodeName() ? "Staged, not yet committed" : `Staged on ${node}, not yet committed`,
     h(
       "ul",
       {class: "edits"},
-      staged.edits.map((edit) => h("li", {key: edit}, escaped(edit))),
+      staged.edits.map((edit) => h("li", {key: edit}, renderText(edit))),
     ),
     h(
       "p",
@@ -94,17 +97,24 @@ function planSection(node, staged) {
       staged.moves === 0
         ? "No data moves."
         : [
-            h("b", null, `${count(staged.moves, "partition replica")} will move`),
-            staged.bytes === 0 ? ", with no data yet." : `: ${bytes(staged.bytes)}, about ${span(staged.seconds)}.`,
+            h("b", null, `${formatCount(staged.moves, "partition replica")} will move`),
+            staged.bytes === 0
+              ? ", with no data yet."
+              : `: ${formatBytes(staged.bytes)}, about ${formatDuration(staged.seconds)}.`,
           ],
     ),
-    staged.warnings.map((warning) => h("p", {key: warning, class: "remark"}, escaped(warning))),
+    staged.warnings.map((warning) => h("p", {key: warning, class: "remark"}, renderText(warning))),
     table(
       "Shares before and after",
       ["Node", ".Before", ".After", ".Fair share"],
       staged.nodes.map((node) => ({
         key: node.node,
-        cells: [nodeName(node.node), number(node.before), h("b", null, number(node.after)), number(node.fairShare, 1)],
+        cells: [
+          nodeLink(node.node),
+          formatNumber(node.before),
+          h("b", null, formatNumber(node.after)),
+          formatNumber(node.fairShare, 1),
+        ],
       })),
     ),
     admin &&
@@ -118,43 +128,44 @@ function planSection(node, staged) {
               "plan",
               commit(node, staged, true),
             )
-          : button("Commit", () => void run("plan", commit(node, staged, false)), {class: "main"}),
-        button("Discard", () => void run("plan", discard(node))),
+          : button("Commit", () => void runAction("plan", commit(node, staged, false)), {class: "main"}),
+        button("Discard", () => void runAction("plan", discard(node))),
       ),
   );
 }
 
 /** Cancels the moves in progress; their partitions stay with the current owners. */
 async function cancel() {
-  const answer = await json("v1/admin/plan?cancel=true", {method: "DELETE", timeoutMillis: 60_000});
-  return `Cancelled in ring version ${answer.epoch}.`;
+  const response = await fetchJson("v1/admin/plan?cancel=true", {method: "DELETE", timeoutMillis: 60_000});
+  return `Cancelled in ring version ${response.epoch}.`;
 }
 
-function progress() {
-  const ring = shared.ring;
-  const left = ring?.targets?.filter((row) => row.length > 0).length ?? 0;
-  initialMoveCount = left === 0 ? 0 : Math.max(initialMoveCount, left);
-  if (!ring || left === 0) {
+function progressSection() {
+  const ring = appState.ring;
+  const remaining = ring?.targets?.filter((row) => row.length > 0).length ?? 0;
+  initialMoveCount = remaining === 0 ? 0 : Math.max(initialMoveCount, remaining);
+  if (!ring || remaining === 0) {
     return null;
   }
   const moves = movesOf(ring);
-  const rate = Object.values(shared.transfers).reduce((sum, node) => sum + node.bytesPerSecond, 0);
-  const rest = Math.max(0, ...Object.values(shared.transfers).map((node) => node.etaSeconds ?? 0));
-  const incoming = Object.values(shared.transfers).flatMap((node) => node.incoming);
-  const copied = incoming.reduce((sum, one) => sum + (one.copiedPercent ?? 0) / 100, 0) / Math.max(1, incoming.length);
+  const rate = Object.values(appState.transfers).reduce((sum, node) => sum + node.bytesPerSecond, 0);
+  const etaSeconds = Math.max(0, ...Object.values(appState.transfers).map((node) => node.etaSeconds ?? 0));
+  const incoming = Object.values(appState.transfers).flatMap((node) => node.incoming);
+  const copied =
+    incoming.reduce((sum, transfer) => sum + (transfer.copiedPercent ?? 0) / 100, 0) / Math.max(1, incoming.length);
   return section(
     "In progress",
     h("progress", {
       max: initialMoveCount,
-      value: initialMoveCount - left + left * copied,
+      value: initialMoveCount - remaining + remaining * copied,
       "aria-label": "Partitions that have moved",
     }),
     h(
       "p",
       {role: "status"},
-      `${count(left, "partition")} still to move`,
-      rate > 0 && `, ${bytes(rate)}/s`,
-      rest > 0 && `, about ${span(rest)}`,
+      `${formatCount(remaining, "partition")} still to move`,
+      rate > 0 && `, ${formatBytes(rate)}/s`,
+      etaSeconds > 0 && `, about ${formatDuration(etaSeconds)}`,
       ". ",
       h("a", {href: "#/ring"}, "See them on the ring"),
     ),
@@ -163,10 +174,10 @@ function progress() {
       ["From", "To", ".Partitions"],
       moves.map((move) => ({
         key: `${move.from} ${move.to}`,
-        cells: [nodeName(move.from), nodeName(move.to), number(move.partitions)],
+        cells: [nodeLink(move.from), nodeLink(move.to), formatNumber(move.partitions)],
       })),
     ),
-    may("admin") &&
+    hasPermission("admin") &&
       h(
         "p",
         {class: "buttons"},
@@ -175,20 +186,20 @@ function progress() {
   );
 }
 
-/** @param {{name: string, zone: string}[]} unjoined */
-function joinList(unjoined) {
-  if (unjoined.length === 0) {
+/** @param {{name: string, zone: string}[]} unjoinedNodes */
+function joinList(unjoinedNodes) {
+  if (unjoinedNodes.length === 0) {
     return h(
       "p",
       {class: "quiet"},
       "To add a node, start it with the address of a running node. It will then appear here.",
     );
   }
-  const add = (/** @type {string} */ node) => () => void run("plan", () => stage("join", {node}));
+  const add = (/** @type {string} */ node) => () => void runAction("plan", () => stage("join", {node}));
   return h(
     "ul",
     {class: "offers"},
-    unjoined.map(({name, zone}) =>
+    unjoinedNodes.map(({name, zone}) =>
       h(
         "li",
         {key: name},
@@ -202,57 +213,57 @@ function joinList(unjoined) {
 
 /** @param {any} event */
 const onActionChange = (event) => {
-  action = event.currentTarget.value;
+  selectedAction = event.currentTarget.value;
   redraw();
 };
 
-/** @param {string[]} others the nodes that could replace a member */
-function stageForm(others) {
-  const names = members().map((member) => member.name);
+/** @param {string[]} replacements the nodes that could replace a member */
+function stageForm(replacements) {
+  const names = sortedMembers().map((member) => member.name);
   return form(
     "plan",
     ({node, by, weight, zone}) =>
-      stage(action, {
+      stage(selectedAction, {
         node,
         ...(by && {by}),
         ...(weight && {weight: Number(weight.replace(",", "."))}),
         ...(zone && {zone}),
       }),
     {class: "row"},
-    choice("Action", {name: "kind", value: action, onChange: onActionChange}, ACTIONS),
-    choice("Node", {name: "node"}, names),
-    action === "replace" && choice("By", {name: "by", required: true}, others),
-    action === "weight" &&
+    selectField("Action", {name: "kind", value: selectedAction, onChange: onActionChange}, ACTIONS),
+    selectField("Node", {name: "node"}, names),
+    selectedAction === "replace" && selectField("By", {name: "by", required: true}, replacements),
+    selectedAction === "weight" &&
       field("Weight", {name: "weight", required: true, inputMode: "decimal", placeholder: "default: 1"}),
-    action === "zone" && field("Zone", {name: "zone", required: true}),
+    selectedAction === "zone" && field("Zone", {name: "zone", required: true}),
     h("button", null, "Stage"),
   );
 }
 
 function stageSection() {
-  if (!may("admin")) {
-    return empty("Your token has no admin permission, so this page is read-only.");
+  if (!hasPermission("admin")) {
+    return emptyNote("Your token has no admin permission, so this page is read-only.");
   }
-  const unjoined = shared.cluster?.withoutSeat ?? [];
-  const isStaged = (/** @type {string} */ node) => plans[here()]?.edits.includes(`join ${node}`);
+  const unjoinedNodes = appState.cluster?.withoutSeat ?? [];
+  const isStaged = (/** @type {string} */ node) => plans[localNodeName()]?.edits.includes(`join ${node}`);
   return section(
     "Change the ring",
-    joinList(unjoined.filter((node) => !isStaged(node.name))),
-    stageForm(unjoined.map((node) => node.name)),
-    action === "replace" &&
-      unjoined.length === 0 &&
+    joinList(unjoinedNodes.filter((node) => !isStaged(node.name))),
+    stageForm(unjoinedNodes.map((node) => node.name)),
+    selectedAction === "replace" &&
+      unjoinedNodes.length === 0 &&
       h("p", {class: "quiet"}, "No running node is available as a replacement."),
   );
 }
 
-export function changes() {
-  visit("plan", load, REFRESH_MILLIS);
+export function changesPage() {
+  loadOnVisit("plan", load, REFRESH_MILLIS);
   return [
-    head("Changes", "A change is staged first and shows its cost. No data moves until it is committed."),
-    outcome("plan"),
-    progress(),
+    pageHeader("Changes", "A change is staged first and shows its cost. No data moves until it is committed."),
+    actionStatus("plan"),
+    progressSection(),
     Object.entries(plans)
-      .sort(([a], [b]) => Number(b === here()) - Number(a === here()) || a.localeCompare(b))
+      .sort(([a], [b]) => Number(b === localNodeName()) - Number(a === localNodeName()) || a.localeCompare(b))
       .map(([node, staged]) => planSection(node, staged)),
     stageSection(),
   ];

@@ -19,7 +19,7 @@ export function charsetOf(type, bytes) {
  * @param {string} charset
  * @returns {number} the number of characters, or 0 for any other charset
  */
-const rangeOf = (charset) =>
+const characterCountOf = (charset) =>
   /^(us-)?ascii$/u.test(charset) ? 128 : /^(iso[-_]?8859[-_]1|latin-?1)$/u.test(charset) ? 256 : 0;
 
 /**
@@ -28,9 +28,11 @@ const rangeOf = (charset) =>
  * @returns {string | null} the text with any byte-order mark; null if the bytes are invalid or the charset is unknown
  */
 export function decode(bytes, charset) {
-  const range = rangeOf(charset);
-  if (range > 0) {
-    return bytes.every((byte) => byte < range) ? Array.from(bytes, (byte) => String.fromCharCode(byte)).join("") : null;
+  const characterCount = characterCountOf(charset);
+  if (characterCount > 0) {
+    return bytes.every((byte) => byte < characterCount)
+      ? Array.from(bytes, (byte) => String.fromCharCode(byte)).join("")
+      : null;
   }
   try {
     return new TextDecoder(charset, {fatal: true, ignoreBOM: true}).decode(bytes);

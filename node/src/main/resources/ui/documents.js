@@ -1,10 +1,10 @@
 /** The parts of the keys page that only documents have: the patch form, and the entries that each replica holds. */
 import {h} from "./lib/preact.module.js";
-import {choice, field, form, outcome, section} from "./parts.js";
+import {selectField, field, form, actionStatus, section} from "./parts.js";
 import {operationPatch} from "./patch.js";
 import {redraw} from "./state.js";
 import {applyPatch} from "./stored.js";
-import {count} from "./text.js";
+import {formatCount} from "./text.js";
 
 /** @typedef {import("./stored.js").KeyView} KeyView */
 
@@ -28,8 +28,8 @@ export function patchForm(view) {
     form(
       "patch",
       async (fields) => applyPatch(view, operationPatch(fields.operation, fields.path, fields.operand)),
-      {class: "row", key: view.place},
-      choice(
+      {class: "row", key: view.statusKey},
+      selectField(
         "Operation",
         {name: "operation", value: view.operation, onChange},
         Object.entries(OPERATIONS).map(([operation, [label]]) => [operation, label]),
@@ -38,7 +38,7 @@ export function patchForm(view) {
       field(operand, {name: "operand", required: true, placeholder}),
       h("button", {class: "main"}, "Apply"),
     ),
-    outcome("patch"),
+    actionStatus("patch"),
   );
 }
 
@@ -57,5 +57,5 @@ export function entriesText({registers, elements, shares, resets, receipts, doub
     [doubledPatches, "doubled patch", "doubled patches"],
     [plainValues, "plain value"],
   ];
-  return kinds.flatMap((kind) => (kind[0] > 0 ? count(...kind) : [])).join(", ");
+  return kinds.flatMap((kind) => (kind[0] > 0 ? formatCount(...kind) : [])).join(", ");
 }

@@ -1,13 +1,13 @@
 /** Converts between a stored value and the editor's text, so that only the user's edits change the bytes. No I/O. */
 import {charsetOf, decode, encode} from "./charset.js";
-import {indented, isEditable, isJson} from "./value.js";
+import {indentJson, isEditable, isJson} from "./value.js";
 
 const BOM = "\ufeff";
 
 /**
  * A value opened for editing.
  * @typedef {object} Draft
- * @property {string} shown the editor's initial text; a textarea has only LF line endings
+ * @property {string} editorText the editor's initial text; a textarea has only LF line endings
  * @property {string} text the stored text without its byte-order mark
  * @property {Uint8Array} bytes the stored bytes
  * @property {string} charset
@@ -16,7 +16,7 @@ const BOM = "\ufeff";
  */
 
 /** @param {string} json */
-export const compacted = (json) => json.replace(/("(?:[^"\\]|\\.)*")|\s+/gsu, "$1");
+export const compactJson = (json) => json.replace(/("(?:[^"\\]|\\.)*")|\s+/gsu, "$1");
 
 /**
  * Checks text that is about to be stored.
@@ -41,8 +41,8 @@ const isValidJson = (text, type) => isJson(type) && jsonError(text, type) === nu
 /** @param {string} text @param {string} charset @param {Uint8Array} bytes */
 function encodesTo(text, charset, bytes) {
   try {
-    const again = encode(text, charset);
-    return again.length === bytes.length && again.every((byte, i) => byte === bytes[i]);
+    const encoded = encode(text, charset);
+    return encoded.length === bytes.length && encoded.every((byte, i) => byte === bytes[i]);
   } catch {
     return false;
   }
@@ -55,14 +55,14 @@ function encodesTo(text, charset, bytes) {
  */
 export function draftOf(bytes, type) {
   const charset = charsetOf(type, bytes);
-  const whole = decode(bytes, charset);
-  if (whole === null || !isEditable(whole) || !encodesTo(whole, charset, bytes)) {
+  const decoded = decode(bytes, charset);
+  if (decoded === null || !isEditable(decoded) || !encodesTo(decoded, charset, bytes)) {
     return null;
   }
-  const bom = whole.startsWith(BOM);
-  const text = bom ? whole.slice(1) : whole;
-  const compact = isValidJson(text, type) && compacted(text) === text.trim();
-  return {shown: compact ? indented(text) : text.replaceAll("\r\n", "\n"), text, bytes, charset, bom, compact};
+  const bom = decoded.startsWith(BOM);
+  const text = bom ? decoded.slice(1) : decoded;
+  const compact = isValidJson(text, type) && compactJson(text) === text.trim();
+  return {editorText: compact ? indentJson(text) : text.replaceAll("\r\n", "\n"), text, bytes, charset, bom, compact};
 }
 
 /**
@@ -70,7 +70,7 @@ export function draftOf(bytes, type) {
  * @param {string} stored
  * @param {string} edited with LF line endings
  */
-function withEndings(stored, edited) {
+function restoreLineEndings(stored, edited) {
   const endings = stored.match(/\r?\n/gu) ?? [];
   const before = stored.split(/\r?\n/u);
   const after = edited.split("\n");
@@ -86,9 +86,9 @@ function withEndings(stored, edited) {
   /** The positions of the lines between the unchanged head and tail, last first. @type {Map<string, number[]>} */
   const positions = new Map();
   for (let i = before.length - tail - 1; i >= head; i--) {
-    const same = positions.get(before[i]) ?? [];
-    same.push(i);
-    positions.set(before[i], same);
+    const linePositions = positions.get(before[i]) ?? [];
+    linePositions.push(i);
+    positions.set(before[i], linePositions);
   }
   let source = -1;
   const lines = after.map((line, i) => {
@@ -105,19 +105,19 @@ function withEndings(stored, edited) {
 /**
  * Returns the bytes to store.
  * @param {Draft} draft
- * @param {string} typed the editor's text, with the line endings of any browser
+ * @param {string} editorText the editor's text, with the line endings of any browser
  * @param {string} type the chosen content type
  * @returns {Uint8Array}
  * @throws {Error} if the type's charset lacks a character of the text
  */
-export function bytesToStore(draft, typed, type) {
-  const edited = typed.replaceAll("\r\n", "\n");
+export function bytesToStore(draft, editorText, type) {
+  const edited = editorText.replaceAll("\r\n", "\n");
   let text = draft.text;
-  if (edited !== draft.shown) {
+  if (edited !== draft.editorText) {
     text =
       draft.compact && isValidJson(edited, type)
-        ? text.slice(0, text.length - text.trimStart().length) + compacted(edited) + text.slice(text.trimEnd().length)
-        : withEndings(text, edited);
+        ? text.slice(0, text.length - text.trimStart().length) + compactJson(edited) + text.slice(text.trimEnd().length)
+        : restoreLineEndings(text, edited);
   }
   const charset = charsetOf(type, draft.bytes);
   return encode(draft.bom && charset === draft.charset ? BOM + text : text, charset);

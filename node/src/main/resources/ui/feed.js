@@ -1,11 +1,11 @@
 /** Keeps the shared state up to date while the page is open, even across restarts of its node. */
-import {ApiError, queryNodes, json, pause, stream} from "./api.js";
+import {RequestError, queryNodes, fetchJson, sleep, readStream} from "./api.js";
 import {loadBetween, parseScrape} from "./metrics.js";
-import {change, shared} from "./state.js";
+import {updateState, appState} from "./state.js";
 
 const CLUSTER_POLL_MILLIS = 2_000;
 const METRICS_POLL_MILLIS = 5_000;
-/** Limits the history to an hour of ticks and a generous number of events. */
+/** Limits the history to an hour of samples and a generous number of events. */
 const MAX_SAMPLES = 720;
 const MAX_EVENTS = 500;
 
@@ -15,70 +15,70 @@ let failedPolls = 0;
 /**
  * Repeats a task indefinitely, ignoring failures.
  * @param {number} millis
- * @param {() => Promise<void>} work
+ * @param {() => Promise<void>} action
  */
-async function forever(millis, work) {
+async function repeatForever(millis, action) {
   for (;;) {
-    if (shared.signIn === null) {
-      await work().catch(() => {});
+    if (appState.signIn === null) {
+      await action().catch(() => {});
     }
-    await pause(millis);
+    await sleep(millis);
   }
 }
 
 async function pollCluster() {
   try {
-    shared.who ??= await json("v1/whoami");
-    if (shared.who && shared.who.buckets.length > 0) {
+    appState.identity ??= await fetchJson("v1/whoami");
+    if (appState.identity && appState.identity.buckets.length > 0) {
       // A bucket-scoped token sees no cluster state, so only check that the node responds.
-      await json("v1/whoami");
+      await fetchJson("v1/whoami");
       failedPolls = 0;
-      change({lastResponseAt: Date.now(), outage: null});
+      updateState({lastResponseAt: Date.now(), outage: null});
       return;
     }
     /** @type {ClusterDocument} */
-    const cluster = await json("v1/admin/cluster");
-    const moved = cluster.epoch !== shared.ring?.epoch;
-    const ring = moved ? await json("v1/admin/ring") : shared.ring;
+    const cluster = await fetchJson("v1/admin/cluster");
+    const epochChanged = cluster.epoch !== appState.ring?.epoch;
+    const ring = epochChanged ? await fetchJson("v1/admin/ring") : appState.ring;
     failedPolls = 0;
-    change({cluster, ring, lastResponseAt: Date.now(), outage: null});
+    updateState({cluster, ring, lastResponseAt: Date.now(), outage: null});
   } catch (error) {
     // A 4xx response still shows that the node is up.
-    const unavailable = error instanceof ApiError && (error.status === 0 || error.status >= 500);
+    const unavailable = error instanceof RequestError && (error.status === 0 || error.status >= 500);
     failedPolls = unavailable ? failedPolls + 1 : 0;
-    if (failedPolls > 1 || shared.outage) {
-      change({outage: unavailable ? (shared.outage ?? {since: Date.now()}) : null});
+    if (failedPolls > 1 || appState.outage) {
+      updateState({outage: unavailable ? (appState.outage ?? {since: Date.now()}) : null});
     }
   }
 }
 
 async function pollMetrics() {
-  if (!shared.cluster || shared.outage) {
+  if (!appState.cluster || appState.outage) {
     return;
   }
   const at = Date.now();
-  const nodes = shared.cluster.members.filter((member) => member.reachable).map((member) => member.name);
+  const nodes = appState.cluster.members.filter((member) => member.reachable).map((member) => member.name);
   const [metrics, hints, transfers] = await Promise.all([
-    queryNodes("metrics", nodes, async (answer) => parseScrape(await answer.text(), at)),
-    queryNodes("v1/admin/hints", nodes, (answer) => answer.json()),
-    shared.ring?.targets ? queryNodes("v1/admin/transfers", nodes, (answer) => answer.json()) : {answers: {}},
+    queryNodes("metrics", nodes, async (response) => parseScrape(await response.text(), at)),
+    queryNodes("v1/admin/hints", nodes, (response) => response.json()),
+    appState.ring?.targets ? queryNodes("v1/admin/transfers", nodes, (response) => response.json()) : {responses: {}},
   ]);
-  /** @type {import("./metrics.js").Tick} */
-  const tick = {at, loads: {}};
-  for (const [node, scrape] of Object.entries(metrics.answers)) {
-    const load = loadBetween(shared.readings[node], scrape);
+  /** @type {import("./metrics.js").Sample} */
+  const sample = {at, loads: {}};
+  for (const [node, scrape] of Object.entries(metrics.responses)) {
+    const load = loadBetween(appState.scrapes[node], scrape);
     if (load) {
-      tick.loads[node] = load;
+      sample.loads[node] = load;
     }
   }
-  change({
-    ticks: [...shared.ticks, tick].slice(-MAX_SAMPLES),
-    readings: {...shared.readings, ...metrics.answers},
-    hints: hints.answers,
-    transfers: transfers.answers,
+  updateState({
+    samples: [...appState.samples, sample].slice(-MAX_SAMPLES),
+    scrapes: {...appState.scrapes, ...metrics.responses},
+    hints: hints.responses,
+    transfers: transfers.responses,
   });
   // Poll large clusters less often.
-  await pause(Math.min(10_000, nodes.length * 100));
+  await sleep(Math.min(10_000, nodes.length * 100));
 }
 
 /**
@@ -87,38 +87,38 @@ async function pollMetrics() {
  * @returns {Promise<void>}
  */
 async function followEvents() {
-  if (!shared.cluster || document.hidden) {
+  if (!appState.cluster || document.hidden) {
     return;
   }
-  const ending = new AbortController();
-  const onVisibilityChange = () => document.hidden && ending.abort();
+  const controller = new AbortController();
+  const onVisibilityChange = () => document.hidden && controller.abort();
   document.addEventListener("visibilitychange", onVisibilityChange);
-  const headers = {Accept: "text/event-stream", "Last-Event-ID": String(shared.events.at(-1)?.sequence ?? 0)};
+  const headers = {Accept: "text/event-stream", "Last-Event-ID": String(appState.events.at(-1)?.sequence ?? 0)};
   try {
-    await stream("v1/admin/events", {headers, signal: ending.signal}, "\n\n", onEventMessages);
+    await readStream("v1/admin/events", {headers, signal: controller.signal}, "\n\n", onEventMessages);
   } finally {
     document.removeEventListener("visibilitychange", onVisibilityChange);
-    change({following: false});
+    updateState({following: false});
   }
 }
 
 /** @param {string[]} messages raw server-sent events */
 function onEventMessages(messages) {
-  if (!shared.following) {
-    change({following: true});
+  if (!appState.following) {
+    updateState({following: true});
   }
   const data = messages.flatMap((message) => message.split("\n").filter((line) => line.startsWith("data: ")));
   if (data.length > 0) {
     const newEvents = data.map((line) => JSON.parse(line.slice("data: ".length)));
-    change({events: [...shared.events, ...newEvents].slice(-MAX_EVENTS)});
+    updateState({events: [...appState.events, ...newEvents].slice(-MAX_EVENTS)});
   }
 }
 
 /** Starts polling. Call once. */
-export function start() {
-  void forever(CLUSTER_POLL_MILLIS, pollCluster);
+export function startPolling() {
+  void repeatForever(CLUSTER_POLL_MILLIS, pollCluster);
   void pollCluster()
     .then(pollMetrics)
-    .then(() => forever(METRICS_POLL_MILLIS, pollMetrics));
-  void forever(CLUSTER_POLL_MILLIS / 2, followEvents);
+    .then(() => repeatForever(METRICS_POLL_MILLIS, pollMetrics));
+  void repeatForever(CLUSTER_POLL_MILLIS / 2, followEvents);
 }

@@ -2,27 +2,39 @@
 import {queryNodes} from "./api.js";
 import {h} from "./lib/preact.module.js";
 import {eventList} from "./overview.js";
-import {choice, empty, field, head, members, nodeName, outcome, section, stableRows, table, visit} from "./parts.js";
-import {redraw, shared} from "./state.js";
-import {moment, escaped} from "./text.js";
+import {
+  selectField,
+  emptyNote,
+  field,
+  pageHeader,
+  sortedMembers,
+  nodeLink,
+  actionStatus,
+  section,
+  keepRowsWhileInUse,
+  table,
+  loadOnVisit,
+} from "./parts.js";
+import {redraw, appState} from "./state.js";
+import {renderTime, renderText} from "./text.js";
 
 const MAX_ROWS = 200;
 const REFRESH_MILLIS = 15_000;
 
-let since = "7d";
+let timeRange = "7d";
 /** The filter text. */
-let filter = "";
+let filterText = "";
 /** The URL segment that the filter came from. */
 let filterFromUrl = "";
 /** @type {AuditDocument[]} */
-let audit = [];
+let auditEvents = [];
 /** Events of the other nodes. @type {(EventDocument & {node: string})[]} */
-let events = [];
+let peerEvents = [];
 /** @type {string[]} */
-let silent = [];
+let unresponsive = [];
 
 /** The time range of the entries currently shown. */
-let shownRange = "";
+let loadedRange = "";
 
 const AUDIT_TITLE = "Audit log";
 
@@ -30,49 +42,50 @@ const AUDIT_TITLE = "Audit log";
 const auditEventId = (event) => `${event.node} ${event.at} ${event.what} ${event.outcome}`;
 
 /** Each time range has its own status, so that a slow response is not shown for the next range. */
-const place = () => `history ${since}`;
+const statusKey = () => `history ${timeRange}`;
 
 async function load() {
-  const range = since;
-  const names = members().map((member) => member.name);
-  const [changes, eventResults] = await Promise.all([
-    queryNodes(`v1/admin/audit?since=${since}`, names, (answer) => answer.json()),
+  const requestedRange = timeRange;
+  const names = sortedMembers().map((member) => member.name);
+  const [auditResults, eventResults] = await Promise.all([
+    queryNodes(`v1/admin/audit?since=${timeRange}`, names, (response) => response.json()),
     queryNodes(
       "v1/admin/events",
-      names.filter((name) => name !== shared.cluster?.node),
-      (answer) => answer.json(),
+      names.filter((name) => name !== appState.cluster?.node),
+      (response) => response.json(),
     ),
   ]);
-  if (range !== since) {
+  if (requestedRange !== timeRange) {
     return;
   }
   /** @type {AuditDocument[]} */
-  const found = Object.values(changes.answers).flatMap((answer) => answer.events);
-  found.sort((a, b) => b.at.localeCompare(a.at));
-  audit = shownRange === since ? stableRows(AUDIT_TITLE, audit, found, auditEventId) : found;
-  shownRange = since;
-  events = Object.entries(eventResults.answers).flatMap(([node, answer]) =>
-    answer.events.map((/** @type {EventDocument} */ event) => ({...event, node})),
+  const fetched = Object.values(auditResults.responses).flatMap((response) => response.events);
+  fetched.sort((a, b) => b.at.localeCompare(a.at));
+  auditEvents =
+    loadedRange === timeRange ? keepRowsWhileInUse(AUDIT_TITLE, auditEvents, fetched, auditEventId) : fetched;
+  loadedRange = timeRange;
+  peerEvents = Object.entries(eventResults.responses).flatMap(([node, response]) =>
+    response.events.map((/** @type {EventDocument} */ event) => ({...event, node})),
   );
-  silent = changes.silent;
+  unresponsive = auditResults.unresponsive;
 }
 
 /** @param {AuditDocument} event */
-function row(event) {
+function tableRow(event) {
   const bad = event.outcome === "failed" || event.outcome === "refused";
   return {
     key: auditEventId(event),
     cells: [
-      moment(event.at),
-      h("bdi", {class: "loose"}, escaped(event.who)),
-      h("span", {class: "loose"}, escaped(event.what)),
+      renderTime(event.at),
+      h("bdi", {class: "loose"}, renderText(event.who)),
+      h("span", {class: "loose"}, renderText(event.what)),
       h(
         "span",
         {class: bad ? "state bad" : ""},
         event.outcome,
-        event.why && h("span", {class: "loose"}, ": ", escaped(event.why)),
+        event.why && h("span", {class: "loose"}, ": ", renderText(event.why)),
       ),
-      nodeName(event.node),
+      nodeLink(event.node),
       h("span", {class: "quiet"}, event.from),
     ],
   };
@@ -83,12 +96,12 @@ function controls() {
   return h(
     "div",
     {class: "row"},
-    choice(
+    selectField(
       "Time range",
       {
-        value: since,
+        value: timeRange,
         onChange: (/** @type {any} */ event) => {
-          since = event.currentTarget.value;
+          timeRange = event.currentTarget.value;
           redraw();
         },
       },
@@ -102,10 +115,10 @@ function controls() {
     field("Filter", {
       key: `only ${filterFromUrl}`,
       type: "search",
-      defaultValue: filter,
+      defaultValue: filterText,
       placeholder: "plan, a name, refused…",
       onInput: (/** @type {any} */ event) => {
-        filter = event.currentTarget.value;
+        filterText = event.currentTarget.value;
         redraw();
       },
     }),
@@ -113,40 +126,40 @@ function controls() {
 }
 
 /** @param {string[]} path the route, whose first segment is the filter */
-export function history([only = ""]) {
-  if (only !== filterFromUrl) {
-    filterFromUrl = only;
-    filter = decodeURIComponent(only);
+export function historyPage([filterSegment = ""]) {
+  if (filterSegment !== filterFromUrl) {
+    filterFromUrl = filterSegment;
+    filterText = decodeURIComponent(filterSegment);
   }
-  visit(place(), load, REFRESH_MILLIS);
-  const own = shared.events.map((event) => ({...event, node: shared.cluster?.node ?? ""}));
+  loadOnVisit(statusKey(), load, REFRESH_MILLIS);
+  const localEvents = appState.events.map((event) => ({...event, node: appState.cluster?.node ?? ""}));
   const matchesFilter = (/** @type {string[]} */ ...texts) =>
-    texts.join(" ").toLowerCase().includes(filter.toLowerCase());
-  const all = [...own, ...events]
-    .filter((one) => matchesFilter(one.node, one.text))
+    texts.join(" ").toLowerCase().includes(filterText.toLowerCase());
+  const matchingEvents = [...localEvents, ...peerEvents]
+    .filter((event) => matchesFilter(event.node, event.text))
     .sort((a, b) => b.at.localeCompare(a.at));
-  const changes = audit.filter((one) => matchesFilter(one.who, one.what, one.node, one.outcome));
+  const matchingAudit = auditEvents.filter((event) => matchesFilter(event.who, event.what, event.node, event.outcome));
   return [
-    head("History", "The audit log is stored on the nodes' disks. Events are kept until a node restarts."),
+    pageHeader("History", "The audit log is stored on the nodes' disks. Events are kept until a node restarts."),
     controls(),
-    outcome(place()),
-    silent.length > 0 &&
-      h("p", {class: "remark"}, `${silent.join(", ")} did not respond, so some audit events may be missing.`),
+    actionStatus(statusKey()),
+    unresponsive.length > 0 &&
+      h("p", {class: "remark"}, `${unresponsive.join(", ")} did not respond, so some audit events may be missing.`),
     section(
       AUDIT_TITLE,
-      changes.length === 0
-        ? empty(filter ? `No change in this period matches “${filter}”.` : "No changes in this period.")
+      matchingAudit.length === 0
+        ? emptyNote(filterText ? `No change in this period matches “${filterText}”.` : "No changes in this period.")
         : table(
             AUDIT_TITLE,
             ["Time", "Caller", "Action", "Outcome", "Node", "Source"],
-            changes.slice(0, MAX_ROWS).map(row),
+            matchingAudit.slice(0, MAX_ROWS).map(tableRow),
           ),
-      changes.length > MAX_ROWS &&
+      matchingAudit.length > MAX_ROWS &&
         h(
           "p",
           {class: "quiet"},
-          `The newest ${MAX_ROWS} of ${changes.length}. To see all, run `,
-          h("code", null, `gramme audit --since ${since}`),
+          `The newest ${MAX_ROWS} of ${matchingAudit.length}. To see all, run `,
+          h("code", null, `gramme audit --since ${timeRange}`),
         ),
     ),
     section(
@@ -154,11 +167,11 @@ export function history([only = ""]) {
       h(
         "p",
         {class: "quiet"},
-        shared.following ? "As seen by each node; new events appear automatically." : "Connecting…",
+        appState.following ? "As seen by each node; new events appear automatically." : "Connecting…",
       ),
-      all.length === 0
-        ? empty(filter ? `No event matches “${filter}”.` : "No events yet.")
-        : eventList(all.slice(0, MAX_ROWS)),
+      matchingEvents.length === 0
+        ? emptyNote(filterText ? `No event matches “${filterText}”.` : "No events yet.")
+        : eventList(matchingEvents.slice(0, MAX_ROWS)),
     ),
   ];
 }

@@ -1,132 +1,143 @@
 /** The pages for browsing keys, items and strong keys, inspecting their values and replicas, and resolving conflicts. */
 import {h} from "./lib/preact.module.js";
-import {cliCommand, hasDots, hashOf, parse} from "./address.js";
-import {queryNodes, json} from "./api.js";
+import {cliCommand, hasDotSegment, hashOf, parseAddress} from "./address.js";
+import {queryNodes, fetchJson} from "./api.js";
 import {entriesText, patchForm} from "./documents.js";
 import {draftOf} from "./edit.js";
-import {keyList, itemList, strongKeyList} from "./lists.js";
+import {bucketListing, collectionListing, strongKeyListing} from "./lists.js";
 import {
-  autofocus,
-  choice,
-  command,
-  empty,
+  focusFirstField,
+  selectField,
+  commandText,
+  emptyNote,
   field,
   form,
-  members,
-  nodeName,
-  outcome,
+  sortedMembers,
+  nodeLink,
+  actionStatus,
   confirmButton,
-  run,
+  runAction,
   section,
   table,
-  nameInput,
-  visit,
+  nameInputAttributes,
+  loadOnVisit,
 } from "./parts.js";
-import {mayIn, redraw, shared} from "./state.js";
-import {list, emptyViewState, read, remove, write, writeDocument, writeEdited} from "./stored.js";
-import {availability, heldLock, strongReplicas} from "./strong.js";
-import {bytes, bytesOf, decoded, moment, name, nameIn, segment} from "./text.js";
-import {isLong, value} from "./value.js";
+import {hasBucketPermission, redraw, appState} from "./state.js";
+import {loadEntries, emptyViewState, readKey, deleteKey, writeValue, writeDocument, writeEdited} from "./stored.js";
+import {strongKeyStatus, lockCard, strongReplicaSection} from "./strong.js";
+import {formatBytes, percentDecode, decodeUtf8, renderTime, renderName, encodedNameOf, percentEncode} from "./text.js";
+import {isLong, renderValue} from "./value.js";
 
 /** @typedef {import("./stored.js").KeyView} KeyView */
 /** @typedef {import("./stored.js").Sibling} Sibling */
 
 /** @type {KeyView} */
-let current = {...parse([]), ...emptyViewState()};
+let currentView = {...parseAddress([]), ...emptyViewState()};
 let lookupCount = 0;
 /** The suggested buckets, percent-encoded. @type {string[]} */
-let suggested = [];
+let suggestedBuckets = [];
 
 /** There is no list of all buckets, so suggest those with settings, with recent requests, or in the token's scope. */
-async function loadSuggested() {
-  const {answers} = await queryNodes(
+async function loadSuggestedBuckets() {
+  const {responses} = await queryNodes(
     "v1/admin/top/buckets?limit=100",
-    members().flatMap((member) => (member.reachable ? member.name : [])),
-    (answer) => answer.json(),
+    sortedMembers().flatMap((member) => (member.reachable ? member.name : [])),
+    (response) => response.json(),
   );
-  const {buckets} = await json("v1/buckets").catch(() => ({buckets: []}));
-  const found = [...buckets, ...Object.values(answers).flatMap((top) => top.buckets)];
-  const own = (shared.who?.buckets ?? []).map((bucket) => segment(bucket));
-  suggested = [...new Set([...own, ...found.map((one) => nameIn(one, "bucket"))])].filter(Boolean).sort();
+  const {buckets} = await fetchJson("v1/buckets").catch(() => ({buckets: []}));
+  const candidates = [...buckets, ...Object.values(responses).flatMap((top) => top.buckets)];
+  const tokenBuckets = (appState.identity?.buckets ?? []).map((bucket) => percentEncode(bucket));
+  suggestedBuckets = [...new Set([...tokenBuckets, ...candidates.map((entry) => encodedNameOf(entry, "bucket"))])]
+    .filter(Boolean)
+    .sort();
 }
 
 /** @param {string[]} path @param {boolean} strong */
 function lookUp(path, strong) {
-  const view = {...parse(path, strong), ...emptyViewState(), path: path.join("/"), place: `look ${++lookupCount}`};
-  current = view;
-  if (view.bucket !== "" && !hasDots(view)) {
-    void run(view.place, () => (view.key && !view.collection ? read(view) : list(view)));
+  const view = {
+    ...parseAddress(path, strong),
+    ...emptyViewState(),
+    path: path.join("/"),
+    statusKey: `look ${++lookupCount}`,
+  };
+  currentView = view;
+  if (view.bucket !== "" && !hasDotSegment(view)) {
+    void runAction(view.statusKey, () => (view.key && !view.collection ? readKey(view) : loadEntries(view)));
   }
 }
 
-/** @param {KeyView} view @param {Sibling} one */
-const edit = (view, one) => () => {
-  view.draft = one.draft;
-  view.metadata = one;
+/** @param {KeyView} view @param {Sibling} sibling */
+const startEditing = (view, sibling) => () => {
+  view.draft = sibling.draft;
+  view.metadata = sibling;
   redraw();
 };
 
-/** @param {Sibling} one */
-function download(one) {
+/** @param {Sibling} sibling */
+function download(sibling) {
   const link = document.createElement("a");
-  link.href = URL.createObjectURL(new Blob([/** @type {BlobPart} */ (one.bytes)]));
-  link.download = `value-${one.tag}`;
+  link.href = URL.createObjectURL(new Blob([/** @type {BlobPart} */ (sibling.bytes)]));
+  link.download = `value-${sibling.tag}`;
   link.click();
   setTimeout(() => URL.revokeObjectURL(link.href), 10_000);
 }
 
-/** @param {KeyView} view @param {Sibling} one */
-function card(view, one) {
-  const several = view.siblings.length > 1;
-  const writes = mayIn("write", decoded(bytesOf(view.bucket)) ?? "");
+/** @param {KeyView} view @param {Sibling} sibling */
+function siblingCard(view, sibling) {
+  const hasSiblings = view.siblings.length > 1;
+  const canWrite = hasBucketPermission("write", decodeUtf8(percentDecode(view.bucket)) ?? "");
   return h(
     "article",
-    {key: one.tag, class: "card sibling", "aria-label": `Written ${one.at}`},
+    {key: sibling.tag, class: "card sibling", "aria-label": `Written ${sibling.at}`},
     h(
       "p",
       {class: "quiet"},
-      several && h("b", {class: "letter"}, one.letter),
-      moment(one.at),
-      ` · ${bytes(one.bytes.length)} · `,
-      h("bdi", null, one.type || "no type"),
+      hasSiblings && h("b", {class: "letter"}, sibling.letter),
+      renderTime(sibling.at),
+      ` · ${formatBytes(sibling.bytes.length)} · `,
+      h("bdi", null, sibling.type || "no type"),
       view.current && ` · version ${view.current.version}`,
-      one.expires && [" · expires ", moment(one.expires)],
+      sibling.expires && [" · expires ", renderTime(sibling.expires)],
     ),
-    Object.entries(one.meta).map(([header, text]) =>
+    Object.entries(sibling.meta).map(([header, text]) =>
       h("p", {key: header, class: "quiet"}, `${header}: `, h("bdi", null, text)),
     ),
-    value(one, view.difference),
+    renderValue(sibling, view.difference),
     h(
       "p",
       {class: "buttons"},
-      several &&
-        writes &&
+      hasSiblings &&
+        canWrite &&
         h(
           "button",
           {
             type: "button",
             class: "main",
-            onClick: () => void run("write", () => write(view, one.bytes, one)),
+            onClick: () => void runAction("write", () => writeValue(view, sibling.bytes, sibling)),
           },
           "Keep this one",
         ),
-      writes &&
-        one.draft &&
-        h("button", {type: "button", onClick: edit(view, one)}, several ? "Start from this one" : "Change"),
-      isLong(one) &&
-        !one.whole &&
+      canWrite &&
+        sibling.draft &&
+        h(
+          "button",
+          {type: "button", onClick: startEditing(view, sibling)},
+          hasSiblings ? "Start from this one" : "Change",
+        ),
+      isLong(sibling) &&
+        !sibling.expanded &&
         h(
           "button",
           {
             type: "button",
             onClick: () => {
-              one.whole = true;
+              sibling.expanded = true;
               redraw();
             },
           },
           "Show all",
         ),
-      h("button", {type: "button", onClick: () => download(one)}, "Save as a file"),
+      h("button", {type: "button", onClick: () => download(sibling)}, "Save as a file"),
     ),
   );
 }
@@ -138,12 +149,13 @@ function editor(view) {
     return null;
   }
   // A new origin resets the text and type. Strong keys and documents are read again while their text is edited.
-  const origin = view.strong || view.merges ? draft.shown : view.siblings.findIndex((one) => one.draft === draft);
+  const origin =
+    view.strong || view.merges ? draft.editorText : view.siblings.findIndex((sibling) => sibling.draft === draft);
   return form(
     "write",
     (fields) =>
       view.merges ? writeDocument(view, draft, fields.text) : writeEdited(view, draft, fields.text, fields.type),
-    {class: "card editor", key: `editor ${origin}`, ref: autofocus},
+    {class: "card editor", key: `editor ${origin}`, ref: focusFirstField},
     h(
       "label",
       {class: "field"},
@@ -152,10 +164,10 @@ function editor(view) {
         null,
         view.siblings.length > 1 ? "The value that replaces all siblings" : view.merges ? "Document (JSON)" : "Value",
       ),
-      h("textarea", {name: "text", rows: 10, defaultValue: draft.shown, dir: "auto", spellcheck: false}),
+      h("textarea", {name: "text", rows: 10, defaultValue: draft.editorText, dir: "auto", spellcheck: false}),
     ),
     !view.merges &&
-      choice(
+      selectField(
         "Type",
         {name: "type", value: view.metadata.type},
         [...new Set([view.metadata.type, "application/json", "text/plain; charset=utf-8"])].map((type) => [
@@ -169,7 +181,7 @@ function editor(view) {
         {class: "quiet"},
         view.metadata.deadline === undefined && !view.merges
           ? "The bucket's TTL starts again."
-          : ["It expires at ", moment(view.metadata.expires), ", as before."],
+          : ["It expires at ", renderTime(view.metadata.expires), ", as before."],
       ),
     h(
       "p",
@@ -199,42 +211,42 @@ function describeVersions(replica, siblings) {
   if (replica.record?.document) {
     return (replica.record.siblings[0].tombstone ? "deleted; " : "") + entriesText(replica.record.document);
   }
-  const found = (replica.record?.siblings ?? []).map((one) => {
-    const letter = siblings.find((sibling) => sibling.tag === one.tag)?.letter;
-    return one.tombstone ? "deleted" : siblings.length === 1 && letter ? "the value" : (letter ?? "another value");
+  const labels = (replica.record?.siblings ?? []).map((version) => {
+    const letter = siblings.find((sibling) => sibling.tag === version.tag)?.letter;
+    return version.tombstone ? "deleted" : siblings.length === 1 && letter ? "the value" : (letter ?? "another value");
   });
-  return found.length > 0 ? found.join(", ") : replica.status + (replica.reason ? `: ${replica.reason}` : "");
+  return labels.length > 0 ? labels.join(", ") : replica.status + (replica.reason ? `: ${replica.reason}` : "");
 }
 
 /**
- * @param {ExplainDocument | null} found
+ * @param {ExplainDocument | null} explanation
  * @param {Sibling[]} siblings
  */
-function replicas(found, siblings) {
-  if (!found) {
+function replicaSection(explanation, siblings) {
+  if (!explanation) {
     return null;
   }
-  const words = {
+  const agreementTexts = {
     same: "All owners have the same versions.",
     different: "The owners differ: the next read repairs the stale ones.",
     unknown: "Not every owner responded.",
   };
   return section(
     "State of each replica",
-    h("p", null, words[found.agreement]),
+    h("p", null, agreementTexts[explanation.agreement]),
     table(
       "Replicas",
       ["Node", "Role", "Holds", "Version", "Hint", "Last compared"],
-      found.replicas.map((one) => ({
-        key: one.node,
-        class: found.agreement === "different" && one.role === "owner" ? "odd" : "",
+      explanation.replicas.map((replica) => ({
+        key: replica.node,
+        class: explanation.agreement === "different" && replica.role === "owner" ? "odd" : "",
         cells: [
-          nodeName(one.node),
-          one.role,
-          describeVersions(one, siblings),
-          h("code", null, one.record?.versionHash.slice(0, 8) ?? "–"),
-          one.hint ? `for ${one.hint.keptFor.join(", ")}` : "no",
-          one.lastRepair ? moment(one.lastRepair) : "not yet",
+          nodeLink(replica.node),
+          replica.role,
+          describeVersions(replica, siblings),
+          h("code", null, replica.record?.versionHash.slice(0, 8) ?? "–"),
+          replica.hint ? `for ${replica.hint.keptFor.join(", ")}` : "no",
+          replica.lastRepair ? renderTime(replica.lastRepair) : "not yet",
         ],
       })),
     ),
@@ -253,12 +265,12 @@ function collectionNote({bucket, key}) {
 
 /** @param {KeyView} view */
 function keyDetails(view) {
-  const bucket = decoded(bytesOf(view.bucket)) ?? "";
-  const several = view.siblings.length > 1;
-  const what = view.sort ? "item" : view.merges ? "document" : "key";
+  const bucket = decodeUtf8(percentDecode(view.bucket)) ?? "";
+  const hasSiblings = view.siblings.length > 1;
+  const noun = view.sort ? "item" : view.merges ? "document" : "key";
   return [
     view.hasItems && collectionNote(view),
-    several &&
+    hasSiblings &&
       h(
         "p",
         {class: "remark"},
@@ -266,13 +278,13 @@ function keyDetails(view) {
         "No write was lost. Keep one, or write a merged value. ",
         view.difference.lines.size > 0 && "Differing lines are highlighted.",
       ),
-    heldLock(view),
+    lockCard(view),
     view.loaded &&
       !view.lock &&
       view.siblings.length === 0 &&
-      empty(
+      emptyNote(
         `Nothing is stored under this ${view.sort ? "sort key" : "key"}.`,
-        mayIn("write", bucket) &&
+        hasBucketPermission("write", bucket) &&
           view.draft === null && [
             " ",
             h(
@@ -292,19 +304,19 @@ function keyDetails(view) {
     h(
       "div",
       {class: "siblings"},
-      view.siblings.map((one) => card(view, one)),
+      view.siblings.map((sibling) => siblingCard(view, sibling)),
     ),
     editor(view),
-    outcome("write"),
-    view.merges && view.loaded && mayIn("write", bucket) && patchForm(view),
-    view.strong ? strongReplicas(view.replicas) : replicas(view.replicas, view.siblings),
+    actionStatus("write"),
+    view.merges && view.loaded && hasBucketPermission("write", bucket) && patchForm(view),
+    view.strong ? strongReplicaSection(view.replicas) : replicaSection(view.replicas, view.siblings),
     view.siblings.length > 0 &&
-      mayIn("write", bucket) &&
+      hasBucketPermission("write", bucket) &&
       h(
         "p",
         {class: "buttons"},
-        confirmButton("Delete", several ? "Delete all siblings?" : `Delete this ${what}?`, "write", async () => {
-          await remove(view);
+        confirmButton("Delete", hasSiblings ? "Delete all siblings?" : `Delete this ${noun}?`, "write", async () => {
+          await deleteKey(view);
           return "Deleted.";
         }),
       ),
@@ -312,21 +324,23 @@ function keyDetails(view) {
 }
 
 /** Renders the start page, which suggests buckets. @param {KeyView} view */
-function start({strong}) {
-  visit("known buckets", loadSuggested);
+function startPage({strong}) {
+  loadOnVisit("known buckets", loadSuggestedBuckets);
   return [
-    empty(
+    emptyNote(
       strong
         ? "Enter a bucket to see its strong keys and locks, and a key to see its value on every replica."
         : "Enter a bucket to see its keys, a key to see its value on every replica, and a sort key to see an item.",
     ),
-    suggested.length > 0 &&
+    suggestedBuckets.length > 0 &&
       section(
         "Buckets with settings or recent requests",
         h(
           "ul",
           {class: "keys"},
-          suggested.map((bucket) => h("li", {key: bucket}, h("a", {href: hashOf({bucket, strong})}, name(bucket)))),
+          suggestedBuckets.map((bucket) =>
+            h("li", {key: bucket}, h("a", {href: hashOf({bucket, strong})}, renderName(bucket))),
+          ),
         ),
       ),
   ];
@@ -335,9 +349,9 @@ function start({strong}) {
 /** Renders the title, and links to the bucket and collection that contain the address. @param {KeyView} view */
 function heading({bucket, key, sort, collection, strong}) {
   const levels = [
-    bucket && {title: [strong ? "Strong keys of " : "Bucket ", name(bucket)], href: hashOf({bucket, strong})},
-    (collection || sort) && {title: ["Collection ", name(key)], href: hashOf({bucket, key, collection: true})},
-    key && !collection && {title: name(sort || key), href: ""},
+    bucket && {title: [strong ? "Strong keys of " : "Bucket ", renderName(bucket)], href: hashOf({bucket, strong})},
+    (collection || sort) && {title: ["Collection ", renderName(key)], href: hashOf({bucket, key, collection: true})},
+    key && !collection && {title: renderName(sort || key), href: ""},
   ].flatMap((level) => level || []);
   const title = levels.pop()?.title ?? (strong ? "Strong keys" : "Keys");
   return h(
@@ -358,7 +372,7 @@ function addressForm(view, path) {
   return form(
     "address",
     async (fields) => {
-      const [bucket, key, sort] = [fields.bucket, fields.key, fields.sort ?? ""].map((text) => segment(text));
+      const [bucket, key, sort] = [fields.bucket, fields.key, fields.sort ?? ""].map((text) => percentEncode(text));
       if (sort && !key) {
         throw new Error("a sort key needs a key: enter the key of its collection");
       }
@@ -370,9 +384,9 @@ function addressForm(view, path) {
       }
     },
     {class: "row", key: view.path},
-    field("Bucket", {name: "bucket", required: true, ...nameInput(view.bucket, "")}),
-    field("Key", {name: "key", ...nameInput(view.key, "all keys")}),
-    !view.strong && field("Sort key", {name: "sort", ...nameInput(view.sort, "only for an item")}),
+    field("Bucket", {name: "bucket", required: true, ...nameInputAttributes(view.bucket, "")}),
+    field("Key", {name: "key", ...nameInputAttributes(view.key, "all keys")}),
+    !view.strong && field("Sort key", {name: "sort", ...nameInputAttributes(view.sort, "only for an item")}),
     h("button", {class: "main"}, "Look up"),
   );
 }
@@ -380,36 +394,38 @@ function addressForm(view, path) {
 /** @param {KeyView} view @param {string[]} path */
 function content(view, path) {
   if (view.bucket === "") {
-    return start(view);
+    return startPage(view);
   }
-  if (hasDots(view)) {
-    return empty(
+  if (hasDotSegment(view)) {
+    return emptyNote(
       "A browser cannot request a bucket, key or sort key named “.” or “..”. Use the CLI: ",
-      command(cliCommand(view)),
+      commandText(cliCommand(view)),
     );
   }
   if (view.strong) {
-    return view.key ? keyDetails(view) : strongKeyList(view);
+    return view.key ? keyDetails(view) : strongKeyListing(view);
   }
   // Reload only if the user is still on this page.
-  const reload = () => current.path === view.path && !current.strong && lookUp(path, false);
-  return view.collection ? itemList(view, reload) : view.key ? keyDetails(view) : keyList(view, reload);
+  const reload = () => currentView.path === view.path && !currentView.strong && lookUp(path, false);
+  return view.collection ? collectionListing(view, reload) : view.key ? keyDetails(view) : bucketListing(view, reload);
 }
 
 /** @param {string[]} path */
-export function keys(path, strong = false) {
+export function keysPage(path, strong = false) {
   // Reload on every visit, because earlier results may be stale.
-  visit(`look ${strong} ${strong && shared.cluster?.strongKeys} ${path.join("/")}`, async () => lookUp(path, strong));
-  const view = current;
-  if (strong && shared.cluster && !shared.cluster.strongKeys) {
-    return [heading(view), availability(shared.cluster)];
+  loadOnVisit(`look ${strong} ${strong && appState.cluster?.strongKeys} ${path.join("/")}`, async () =>
+    lookUp(path, strong),
+  );
+  const view = currentView;
+  if (strong && appState.cluster && !appState.cluster.strongKeys) {
+    return [heading(view), strongKeyStatus(appState.cluster)];
   }
   return [
     heading(view),
-    strong && shared.cluster && availability(shared.cluster),
+    strong && appState.cluster && strongKeyStatus(appState.cluster),
     addressForm(view, path),
-    outcome("address"),
-    outcome(view.place),
+    actionStatus("address"),
+    actionStatus(view.statusKey),
     content(view, path),
   ];
 }

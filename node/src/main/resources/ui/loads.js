@@ -1,27 +1,27 @@
 /** Load charts for the cluster or for one node. */
-import {chart, powerAbove} from "./chart.js";
+import {chart, roundUpToPowerOfTwo} from "./chart.js";
 import {h} from "./lib/preact.module.js";
 import {perSecond, quantile, sumLoads} from "./metrics.js";
-import {button, empty} from "./parts.js";
-import {redraw, shared} from "./state.js";
-import {formatLatency, bytes, number} from "./text.js";
+import {button, emptyNote} from "./parts.js";
+import {redraw, appState} from "./state.js";
+import {formatLatency, formatBytes, formatNumber} from "./text.js";
 
-const BACKGROUND = ["repair", "transfer", "hints", "compaction"];
+const BACKGROUND_TASKS = ["repair", "transfer", "hints", "compaction"];
 
-let minutes = 10;
+let rangeMinutes = 10;
 
-/** Caches each tick's cluster-wide load, because charts are redrawn often. @type {WeakMap<import("./metrics.js").Tick, import("./metrics.js").Load>} */
-const sums = new WeakMap();
+/** Caches each sample's cluster-wide load, because charts are redrawn often. @type {WeakMap<import("./metrics.js").Sample, import("./metrics.js").Load>} */
+const clusterLoadCache = new WeakMap();
 
-/** @param {import("./metrics.js").Tick} tick */
-function sum(tick) {
-  const known = sums.get(tick) ?? sumLoads(Object.values(tick.loads));
-  sums.set(tick, known);
-  return known;
+/** @param {import("./metrics.js").Sample} sample */
+function clusterLoad(sample) {
+  const load = clusterLoadCache.get(sample) ?? sumLoads(Object.values(sample.loads));
+  clusterLoadCache.set(sample, load);
+  return load;
 }
 
 /** @param {number} value */
-const formatRate = (value) => `${number(value, 1)}/s`;
+const formatRate = (value) => `${formatNumber(value, 1)}/s`;
 
 /**
  * Defines the charts for the whole cluster or for one node.
@@ -29,55 +29,61 @@ const formatRate = (value) => `${number(value, 1)}/s`;
  * @returns {Omit<import("./chart.js").Chart, "times" | "minutes">[]}
  */
 function panels(node) {
-  /** @param {import("./metrics.js").Tick} tick */
-  const loads = (tick) => (node === undefined ? Object.values(tick.loads) : [tick.loads[node]].filter(Boolean));
-  /** @param {string} what */
-  const rate = (what) => shared.ticks.map((tick) => perSecond(loads(tick), what));
+  /** @param {import("./metrics.js").Sample} sample */
+  const loads = (sample) => (node === undefined ? Object.values(sample.loads) : [sample.loads[node]].filter(Boolean));
+  /** @param {string} metric */
+  const rate = (metric) => appState.samples.map((sample) => perSecond(loads(sample), metric));
   /**
-   * @param {string} what
-   * @param {number} share
+   * @param {string} metric
+   * @param {number} fraction
    */
-  const time = (what, share) =>
-    shared.ticks.map((tick) => quantile((node === undefined ? sum(tick) : tick.loads[node])?.times[what], share));
+  const latency = (metric, fraction) =>
+    appState.samples.map((sample) =>
+      quantile((node === undefined ? clusterLoad(sample) : sample.loads[node])?.histograms[metric], fraction),
+    );
   return [
     {
       title: "Requests",
-      unit: formatRate,
+      format: formatRate,
       minTop: 1,
       lines: [
-        {name: "Reads", tone: "tone0", values: rate("reads")},
-        {name: "Writes", tone: "tone1", values: rate("writes")},
+        {name: "Reads", colorClass: "tone0", values: rate("reads")},
+        {name: "Writes", colorClass: "tone1", values: rate("writes")},
       ],
     },
     {
       title: "Latency",
-      unit: formatLatency,
+      format: formatLatency,
       minTop: 0.001,
       lines: [
-        {name: "Reads p99", tone: "tone0", values: time("reads", 0.99)},
-        {name: "Writes p99", tone: "tone1", values: time("writes", 0.99)},
-        {name: "Writes median", tone: "tone2", values: time("writes", 0.5)},
+        {name: "Reads p99", colorClass: "tone0", values: latency("reads", 0.99)},
+        {name: "Writes p99", colorClass: "tone1", values: latency("writes", 0.99)},
+        {name: "Writes median", colorClass: "tone2", values: latency("writes", 0.5)},
       ],
     },
     {
       title: "Errors",
-      unit: formatRate,
+      format: formatRate,
       minTop: 1,
-      lines: [{name: "Timed out, no quorum, refused", tone: "bad", values: rate("errors")}],
+      lines: [{name: "Timed out, no quorum, refused", colorClass: "bad", values: rate("errors")}],
     },
     {
       title: "Background work",
-      unit: (value) => `${bytes(value)}/s`,
+      format: (value) => `${formatBytes(value)}/s`,
       minTop: 1024,
-      round: powerAbove,
-      lines: BACKGROUND.map((task, i) => ({name: task, tone: `tone${i}`, values: rate(`background.${task}`)})),
+      round: roundUpToPowerOfTwo,
+      lines: BACKGROUND_TASKS.map((task, i) => ({
+        name: task,
+        colorClass: `tone${i}`,
+        values: rate(`background.${task}`),
+      })),
     },
   ];
 }
 
-/** @param {number} range */
-const selectRange = (range) => () => {
-  minutes = range;
+/** @param {number} minutes */
+const selectRange = (minutes) => () => {
+  rangeMinutes = minutes;
   redraw();
 };
 
@@ -85,24 +91,24 @@ const selectRange = (range) => () => {
  * Renders the charts for the whole cluster or for one node.
  * @param {string} [node]
  */
-export function charts(node) {
-  const times = shared.ticks.map((tick) => tick.at);
+export function loadCharts(node) {
+  const times = appState.samples.map((sample) => sample.at);
   if (times.length < 2) {
-    return empty("Collecting data: the charts appear within ten seconds.");
+    return emptyNote("Collecting data: the charts appear within ten seconds.");
   }
   return [
     h(
       "div",
       {class: "charts"},
-      panels(node).map((panel) => chart({...panel, times, minutes})),
+      panels(node).map((panel) => chart({...panel, times, minutes: rangeMinutes})),
     ),
     h(
       "p",
       {class: "choices", role: "group", "aria-label": "Time range"},
-      [10, 60].map((range) =>
-        button(range === 60 ? "1 hour" : `${range} minutes`, selectRange(range), {
+      [10, 60].map((minutes) =>
+        button(minutes === 60 ? "1 hour" : `${minutes} minutes`, selectRange(minutes), {
           class: "plain",
-          "aria-pressed": String(range === minutes),
+          "aria-pressed": String(minutes === rangeMinutes),
         }),
       ),
     ),

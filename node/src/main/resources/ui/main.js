@@ -1,54 +1,54 @@
 /** The application shell: routing, the health indicator and sign-in. */
-import {keepToken, token} from "./api.js";
-import {buckets} from "./buckets.js";
-import {changes} from "./changes.js";
-import {start} from "./feed.js";
-import {history} from "./history.js";
-import {keys} from "./keys.js";
+import {storeToken, accessToken} from "./api.js";
+import {bucketsPage} from "./buckets.js";
+import {changesPage} from "./changes.js";
+import {startPolling} from "./feed.js";
+import {historyPage} from "./history.js";
+import {keysPage} from "./keys.js";
 import {h, render} from "./lib/preact.module.js";
-import {closeFeed, live} from "./live.js";
-import {nodes} from "./nodes.js";
-import {overview} from "./overview.js";
-import {empty, field, form, head, outcome, resetPageState} from "./parts.js";
-import {requests} from "./requests.js";
-import {ring} from "./ring.js";
-import {change, drawWith, redraw, shared} from "./state.js";
-import {clock} from "./text.js";
-import {tokens} from "./tokens.js";
+import {closeFeed, feedPage} from "./live.js";
+import {nodesPage} from "./nodes.js";
+import {overviewPage} from "./overview.js";
+import {emptyNote, field, form, pageHeader, actionStatus, resetPageState} from "./parts.js";
+import {requestsPage} from "./requests.js";
+import {ringPage} from "./ring.js";
+import {updateState, setRenderer, redraw, appState} from "./state.js";
+import {formatTime} from "./text.js";
+import {tokensPage} from "./tokens.js";
 
 /**
  * @typedef {object} Page
  * @property {string} path
  * @property {string} title
- * @property {(path: string[]) => preact.ComponentChildren} draw
+ * @property {(path: string[]) => preact.ComponentChildren} render
  * @property {boolean} [clusterWide] whether it requires a cluster-wide access token
  */
 
 /** @type {Page[]} */
 const PAGES = [
-  {path: "", title: "Overview", draw: overview, clusterWide: true},
-  {path: "nodes", title: "Nodes", draw: nodes, clusterWide: true},
-  {path: "requests", title: "Requests", draw: requests, clusterWide: true},
-  {path: "ring", title: "Ring", draw: ring, clusterWide: true},
-  {path: "keys", title: "Keys", draw: keys},
-  {path: "strong", title: "Strong keys", draw: (path) => keys(path, true)},
-  {path: "feed", title: "Feed", draw: live},
-  {path: "buckets", title: "Buckets", draw: buckets},
-  {path: "changes", title: "Changes", draw: changes, clusterWide: true},
-  {path: "history", title: "History", draw: history, clusterWide: true},
-  {path: "tokens", title: "Tokens", draw: tokens, clusterWide: true},
+  {path: "", title: "Overview", render: overviewPage, clusterWide: true},
+  {path: "nodes", title: "Nodes", render: nodesPage, clusterWide: true},
+  {path: "requests", title: "Requests", render: requestsPage, clusterWide: true},
+  {path: "ring", title: "Ring", render: ringPage, clusterWide: true},
+  {path: "keys", title: "Keys", render: keysPage},
+  {path: "strong", title: "Strong keys", render: (path) => keysPage(path, true)},
+  {path: "feed", title: "Feed", render: feedPage},
+  {path: "buckets", title: "Buckets", render: bucketsPage},
+  {path: "changes", title: "Changes", render: changesPage, clusterWide: true},
+  {path: "history", title: "History", render: historyPage, clusterWide: true},
+  {path: "tokens", title: "Tokens", render: tokensPage, clusterWide: true},
 ];
 
 /** Returns the URL segments after #/, undecoded because keys may be binary. */
-function route() {
+function routeSegments() {
   return location.hash.replace(/^#?\/?/u, "").split("/");
 }
 
 /** Whether the token is restricted to some buckets. */
-const isBucketScoped = () => (shared.who?.buckets.length ?? 0) > 0;
+const isBucketScoped = () => (appState.identity?.buckets.length ?? 0) > 0;
 
-/** @param {Page} active */
-function menu(active) {
+/** @param {Page} activePage */
+function menu(activePage) {
   const pages = PAGES.filter((page) => !page.clusterWide || !isBucketScoped());
   return h(
     "nav",
@@ -56,53 +56,55 @@ function menu(active) {
     pages.map((page) =>
       h(
         "a",
-        {key: page.path, href: `#/${page.path}`, "aria-current": page === active ? "page" : undefined},
+        {key: page.path, href: `#/${page.path}`, "aria-current": page === activePage ? "page" : undefined},
         page.title,
       ),
     ),
   );
 }
 
-function health() {
-  const {cluster, outage} = shared;
+function healthIndicator() {
+  const {cluster, outage} = appState;
   if (outage) {
     return h("a", {class: "health stale", href: "#/"}, "No response");
   }
   if (!cluster) {
     return null;
   }
-  const [tone, text] = cluster.healthy
+  const [colorClass, text] = cluster.healthy
     ? ["good", "Healthy"]
     : cluster.partitions.withoutQuorum > 0
       ? ["bad", "No quorum for some keys"]
       : ["warning", "Degraded"];
-  return h("a", {class: `health ${tone}`, href: "#/"}, text);
+  return h("a", {class: `health ${colorClass}`, href: "#/"}, text);
 }
 
-function identity() {
-  const who = shared.who;
-  if (!who) {
+function identityLabel() {
+  const identity = appState.identity;
+  if (!identity) {
     return null;
   }
-  if (who.open) {
+  if (identity.open) {
     return h("span", {class: "who quiet"}, "No tokens: authentication is off");
   }
   const missing = /** @type {("read" | "write" | "admin")[]} */ (["read", "write", "admin"]).filter(
-    (what) => !who.allow.includes(what) && !(what === "read" && who.allow.includes("admin")),
+    (permission) =>
+      !identity.allow.includes(permission) && !(permission === "read" && identity.allow.includes("admin")),
   );
   const limits = [
-    missing.length > 0 && `may not ${missing.map((what) => (what === "admin" ? "administer" : what)).join(" or ")}`,
-    who.buckets.length > 0 && `only ${who.buckets.join(", ")}`,
+    missing.length > 0 &&
+      `may not ${missing.map((permission) => (permission === "admin" ? "administer" : permission)).join(" or ")}`,
+    identity.buckets.length > 0 && `only ${identity.buckets.join(", ")}`,
   ]
     .filter(Boolean)
     .join("; ");
   return h(
     "span",
     {class: "who"},
-    h("bdi", null, who.name),
+    h("bdi", null, identity.name),
     limits && h("span", {class: "quiet"}, ` ${limits}`),
     " ",
-    token() && h("button", {type: "button", class: "plain", onClick: () => switchToken("")}, "Sign out"),
+    accessToken() && h("button", {type: "button", class: "plain", onClick: () => switchToken("")}, "Sign out"),
   );
 }
 
@@ -111,13 +113,13 @@ function identity() {
  * @param {string} token the new token, or an empty string to sign out
  */
 function switchToken(token) {
-  keepToken(token);
+  storeToken(token);
   location.reload();
 }
 
 /** Renders a banner with the age of the data while the node is not responding. */
 function outageBanner() {
-  const {outage, cluster, lastResponseAt} = shared;
+  const {outage, cluster, lastResponseAt} = appState;
   if (!outage) {
     return null;
   }
@@ -125,8 +127,8 @@ function outageBanner() {
   return h(
     "div",
     {class: "banner", role: "alert"},
-    h("b", null, `${cluster?.node ?? "This node"} has not responded since ${clock(outage.since)}. `),
-    lastResponseAt > 0 ? `The data shown is from ${clock(lastResponseAt)}. ` : "",
+    h("b", null, `${cluster?.node ?? "This node"} has not responded since ${formatTime(outage.since)}. `),
+    lastResponseAt > 0 ? `The data shown is from ${formatTime(lastResponseAt)}. ` : "",
     "This page retries automatically.",
     others.length > 0 && [
       " The console is also available on ",
@@ -139,19 +141,22 @@ function outageBanner() {
 }
 
 /** @param {string} reason */
-function signIn(reason) {
+function signInPage(reason) {
   return h(
     "main",
     {id: "page", class: "narrow"},
-    head("Sign in", token() ? `The token was rejected: ${reason}.` : "This cluster requires an access token."),
+    pageHeader(
+      "Sign in",
+      accessToken() ? `The token was rejected: ${reason}.` : "This cluster requires an access token.",
+    ),
     form(
       "sign-in",
       async (fields) => {
-        const given = fields.token.trim();
-        if (!/^[!-~]+$/u.test(given)) {
+        const enteredToken = fields.token.trim();
+        if (!/^[!-~]+$/u.test(enteredToken)) {
           throw new Error("this is not a valid token: it contains spaces or invalid characters");
         }
-        switchToken(given);
+        switchToken(enteredToken);
       },
       {class: "card"},
       field(
@@ -160,30 +165,33 @@ function signIn(reason) {
         "Stored only in this tab, until you close it.",
       ),
       h("button", {class: "main"}, "Sign in"),
-      outcome("sign-in"),
+      actionStatus("sign-in"),
     ),
-    empty("No token? A cluster administrator can create one: ", h("code", null, "gramme token create me --allow read")),
+    emptyNote(
+      "No token? A cluster administrator can create one: ",
+      h("code", null, "gramme token create me --allow read"),
+    ),
   );
 }
 
-function page() {
-  const path = route();
-  const wanted = PAGES.find((one) => one.path === path[0]) ?? PAGES[0];
-  return wanted.clusterWide && isBucketScoped() ? (PAGES.find((one) => !one.clusterWide) ?? wanted) : wanted;
+function currentPage() {
+  const path = routeSegments();
+  const requested = PAGES.find((page) => page.path === path[0]) ?? PAGES[0];
+  return requested.clusterWide && isBucketScoped() ? (PAGES.find((page) => !page.clusterWide) ?? requested) : requested;
 }
 
 function app() {
-  const active = page();
+  const activePage = currentPage();
   // Show problems in the title too, so they are visible while the tab is in the background.
-  const alarm = shared.outage || shared.cluster?.healthy === false ? "▲ " : "";
-  document.title = `${alarm}${active.title} · ${shared.cluster?.clusterName ?? "Gramme"}`;
-  if (shared.signIn !== null) {
+  const alarm = appState.outage || appState.cluster?.healthy === false ? "▲ " : "";
+  document.title = `${alarm}${activePage.title} · ${appState.cluster?.clusterName ?? "Gramme"}`;
+  if (appState.signIn !== null) {
     closeFeed();
-    return signIn(shared.signIn);
+    return signInPage(appState.signIn);
   }
-  const ready = shared.who && (shared.cluster || isBucketScoped());
+  const ready = appState.identity && (appState.cluster || isBucketScoped());
   return [
-    h("a", {class: "skip", href: "#page", onClick: skip}, "Skip to the page"),
+    h("a", {class: "skip", href: "#page", onClick: skipToContent}, "Skip to the page"),
     h(
       "div",
       {class: "bar"},
@@ -191,16 +199,16 @@ function app() {
         "a",
         {class: "brand", href: "#/"},
         h("img", {src: "icon.svg", alt: "", width: 22, height: 22}),
-        shared.cluster?.clusterName ?? "Gramme",
+        appState.cluster?.clusterName ?? "Gramme",
       ),
-      health(),
-      identity(),
+      healthIndicator(),
+      identityLabel(),
     ),
-    menu(active),
+    menu(activePage),
     h(
       "main",
-      {id: "page", key: active.path},
-      ready ? active.draw(route().slice(1)) : empty(shared.outage ? "" : "Loading…"),
+      {id: "page", key: activePage.path},
+      ready ? activePage.render(routeSegments().slice(1)) : emptyNote(appState.outage ? "" : "Loading…"),
     ),
     // The banner is below the page and always visible, so it does not shift content when it appears.
     outageBanner(),
@@ -208,7 +216,7 @@ function app() {
 }
 
 /** @param {Event} event */
-function skip(event) {
+function skipToContent(event) {
   event.preventDefault();
   document.querySelector("h1")?.focus();
 }
@@ -220,7 +228,7 @@ function onRoute() {
   requestAnimationFrame(() => requestAnimationFrame(() => document.querySelector("h1")?.focus()));
 }
 
-drawWith(() => render(h("div", {class: "app"}, app()), document.body));
+setRenderer(() => render(h("div", {class: "app"}, app()), document.body));
 window.addEventListener("hashchange", onRoute);
-change({});
-start();
+updateState({});
+startPolling();

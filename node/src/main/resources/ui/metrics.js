@@ -1,6 +1,6 @@
 /** Pure functions that derive throughput, latency and error rates from the nodes' metrics. */
 import {encodedPathOf} from "./address.js";
-import {nameIn} from "./text.js";
+import {encodedNameOf} from "./text.js";
 
 /**
  * A cumulative latency histogram.
@@ -9,28 +9,28 @@ import {nameIn} from "./text.js";
 
 /**
  * One scrape of a node's metrics; counts are totals since its start.
- * @typedef {object} Reading
+ * @typedef {object} Scrape
  * @property {number} at in milliseconds
  * @property {number} uptime in seconds
  * @property {string} version
  * @property {Record<string, number>} counts
- * @property {Record<string, Histogram>} times
+ * @property {Record<string, Histogram>} histograms
  * @property {Record<string, number>} gauges
  */
 
 /**
- * The difference between two readings of a node.
+ * The difference between two scrapes of a node.
  * @typedef {object} Load
  * @property {number} seconds
  * @property {Record<string, number>} counts
- * @property {Record<string, Histogram>} times
+ * @property {Record<string, Histogram>} histograms
  */
 
 /**
  * One sample of all nodes.
- * @typedef {object} Tick
+ * @typedef {object} Sample
  * @property {number} at in milliseconds
- * @property {Record<string, Load>} loads by node, for those that have not restarted since the previous reading
+ * @property {Record<string, Load>} loads by node, for those that have not restarted since the previous scrape
  */
 
 const LINE = /^(\w+)(?:\{(.*)\})? (\S+)$/u;
@@ -52,11 +52,11 @@ const GAUGES = new Map([
 /**
  * @param {string} text the response of /metrics
  * @param {number} at when it was read
- * @returns {Reading}
+ * @returns {Scrape}
  */
 export function parseScrape(text, at) {
-  /** @type {Reading} */
-  const result = {at, uptime: 0, version: "", counts: {}, times: {}, gauges: {}};
+  /** @type {Scrape} */
+  const result = {at, uptime: 0, version: "", counts: {}, histograms: {}, gauges: {}};
   for (const line of text.split("\n")) {
     const match = line.startsWith("#") ? null : LINE.exec(line);
     if (match) {
@@ -68,7 +68,7 @@ export function parseScrape(text, at) {
 }
 
 /**
- * @param {Reading} result
+ * @param {Scrape} result
  * @param {string} metric
  * @param {Record<string, string>} labels
  * @param {number} value
@@ -79,21 +79,21 @@ function recordMetric(result, metric, labels, value) {
     const label = labels.kind ?? labels.area;
     result.gauges[label === undefined ? gauge : `${gauge}.${label}`] = value;
   } else if (metric === "gramme_coordinator_seconds_count") {
-    add(result.counts, labels.op === "get" ? "reads" : "writes", value);
-    add(result.counts, SUCCESS_RESULTS.has(labels.result) ? "fine" : "errors", value);
+    addToCounter(result.counts, labels.op === "get" ? "reads" : "writes", value);
+    addToCounter(result.counts, SUCCESS_RESULTS.has(labels.result) ? "fine" : "errors", value);
   } else if (metric === "gramme_coordinator_seconds_bucket") {
     addToHistogram(
-      result.times,
+      result.histograms,
       labels.op === "get" ? "reads" : "writes",
       Number(labels.le.replace("+Inf", "Infinity")),
       value,
     );
   } else if (metric === "gramme_log_fsync_seconds_bucket") {
-    addToHistogram(result.times, "fsync", Number(labels.le.replace("+Inf", "Infinity")), value);
+    addToHistogram(result.histograms, "fsync", Number(labels.le.replace("+Inf", "Infinity")), value);
   } else if (metric === "gramme_background_bytes_total") {
-    add(result.counts, `background.${labels.task}`, value);
+    addToCounter(result.counts, `background.${labels.task}`, value);
   } else if (metric === "gramme_shed_total") {
-    add(result.counts, "errors", value);
+    addToCounter(result.counts, "errors", value);
   } else if (metric === "jvm_uptime_seconds") {
     result.uptime = value;
   } else if (metric === "gramme_build_info") {
@@ -103,50 +103,50 @@ function recordMetric(result, metric, labels, value) {
 
 /**
  * @param {Record<string, number>} counts
- * @param {string} what
+ * @param {string} name
  * @param {number} value
  */
-function add(counts, what, value) {
-  counts[what] = (counts[what] ?? 0) + value;
+function addToCounter(counts, name, value) {
+  counts[name] = (counts[name] ?? 0) + value;
 }
 
 /**
- * @param {Record<string, Histogram>} all
- * @param {string} what
+ * @param {Record<string, Histogram>} histograms
+ * @param {string} name
  * @param {number} bound
  * @param {number} value
  */
-function addToHistogram(all, what, bound, value) {
-  const times = (all[what] ??= {bounds: [], counts: []});
-  const place = times.bounds.indexOf(bound);
-  if (place >= 0) {
-    times.counts[place] += value;
+function addToHistogram(histograms, name, bound, value) {
+  const histogram = (histograms[name] ??= {bounds: [], counts: []});
+  const index = histogram.bounds.indexOf(bound);
+  if (index >= 0) {
+    histogram.counts[index] += value;
   } else {
-    times.bounds.push(bound);
-    times.counts.push(value);
+    histogram.bounds.push(bound);
+    histogram.counts.push(value);
   }
 }
 
 /**
- * Computes the load between two readings of a node.
- * @param {Reading | undefined} before
- * @param {Reading} after
- * @returns {Load | null} null if the node has restarted or there is no earlier reading
+ * Computes the load between two scrapes of a node.
+ * @param {Scrape | undefined} before
+ * @param {Scrape} after
+ * @returns {Load | null} null if the node has restarted or there is no earlier scrape
  */
 export function loadBetween(before, after) {
   if (before === undefined || after.uptime < before.uptime || after.at <= before.at) {
     return null;
   }
   /** @type {Load} */
-  const load = {seconds: (after.at - before.at) / 1000, counts: {}, times: {}};
-  for (const [what, value] of Object.entries(after.counts)) {
-    load.counts[what] = value - (before.counts[what] ?? 0);
+  const load = {seconds: (after.at - before.at) / 1000, counts: {}, histograms: {}};
+  for (const [name, value] of Object.entries(after.counts)) {
+    load.counts[name] = value - (before.counts[name] ?? 0);
   }
-  for (const [what, times] of Object.entries(after.times)) {
-    const old = before.times[what];
-    load.times[what] = {
-      bounds: times.bounds,
-      counts: times.counts.map((value, i) => value - (old?.counts[i] ?? 0)),
+  for (const [name, histogram] of Object.entries(after.histograms)) {
+    const old = before.histograms[name];
+    load.histograms[name] = {
+      bounds: histogram.bounds,
+      counts: histogram.counts.map((value, i) => value - (old?.counts[i] ?? 0)),
     };
   }
   return load;
@@ -159,12 +159,12 @@ export function loadBetween(before, after) {
  */
 export function sumLoads(loads) {
   /** @type {Load} */
-  const sum = {seconds: 0, counts: {}, times: {}};
+  const sum = {seconds: 0, counts: {}, histograms: {}};
   for (const load of loads) {
     sum.seconds += load.seconds;
-    Object.entries(load.counts).forEach(([what, value]) => add(sum.counts, what, value));
-    Object.entries(load.times).forEach(([what, times]) => {
-      times.bounds.forEach((bound, i) => addToHistogram(sum.times, what, bound, times.counts[i]));
+    Object.entries(load.counts).forEach(([name, value]) => addToCounter(sum.counts, name, value));
+    Object.entries(load.histograms).forEach(([name, histogram]) => {
+      histogram.bounds.forEach((bound, i) => addToHistogram(sum.histograms, name, bound, histogram.counts[i]));
     });
   }
   return sum;
@@ -173,64 +173,66 @@ export function sumLoads(loads) {
 /**
  * Returns the combined rate of a counter across nodes.
  * @param {Load[]} loads
- * @param {string} what
+ * @param {string} name
  * @returns {number | null} null if there are no loads
  */
-export function perSecond(loads, what) {
-  return loads.length === 0 ? null : loads.reduce((sum, load) => sum + (load.counts[what] ?? 0) / load.seconds, 0);
+export function perSecond(loads, name) {
+  return loads.length === 0 ? null : loads.reduce((sum, load) => sum + (load.counts[name] ?? 0) / load.seconds, 0);
 }
 
 /**
  * Estimates a latency quantile, interpolating linearly between bounds.
- * @param {Histogram | undefined} times
- * @param {number} share 0.99 for the 99th percentile
+ * @param {Histogram | undefined} histogram
+ * @param {number} fraction 0.99 for the 99th percentile
  * @returns {number | null} seconds; null if the histogram is empty
  */
-export function quantile(times, share) {
-  const all = times?.counts.at(-1) ?? 0;
-  if (times === undefined || all <= 0) {
+export function quantile(histogram, fraction) {
+  const total = histogram?.counts.at(-1) ?? 0;
+  if (histogram === undefined || total <= 0) {
     return null;
   }
-  const wanted = all * share;
-  const place = times.counts.findIndex((value) => value >= wanted);
-  const low = place === 0 ? 0 : times.bounds[place - 1];
-  if (times.bounds[place] === Infinity) {
+  const rank = total * fraction;
+  const index = histogram.counts.findIndex((value) => value >= rank);
+  const low = index === 0 ? 0 : histogram.bounds[index - 1];
+  if (histogram.bounds[index] === Infinity) {
     return low;
   }
-  const under = place === 0 ? 0 : times.counts[place - 1];
-  return low + ((times.bounds[place] - low) * (wanted - under)) / (times.counts[place] - under);
+  const countBelow = index === 0 ? 0 : histogram.counts[index - 1];
+  return low + ((histogram.bounds[index] - low) * (rank - countBelow)) / (histogram.counts[index] - countBelow);
 }
 
 /**
  * Returns a node's load over the last few seconds.
- * @param {Tick[]} ticks
+ * @param {Sample[]} samples
  * @param {string} node
  * @param {number} seconds
  * @returns {Load}
  */
-export function recentLoad(ticks, node, seconds) {
-  const from = (ticks.at(-1)?.at ?? 0) - seconds * 1000;
-  return sumLoads(ticks.filter((tick) => tick.at > from).flatMap((tick) => tick.loads[node] ?? []));
+export function recentLoad(samples, node, seconds) {
+  const from = (samples.at(-1)?.at ?? 0) - seconds * 1000;
+  return sumLoads(samples.filter((sample) => sample.at > from).flatMap((sample) => sample.loads[node] ?? []));
 }
 
 /**
  * Finds a node with a slow disk: its fsyncs take several times as long as those of the other nodes.
- * @param {Tick[]} ticks
+ * @param {Sample[]} samples
  * @param {string[]} nodes
  * @returns {{node: string, seconds: number, others: number} | null}
  */
-export function findSlowDisk(ticks, nodes) {
-  const all = nodes
+export function findSlowDisk(samples, nodes) {
+  const latencies = nodes
     .flatMap((node) => {
-      const seconds = quantile(recentLoad(ticks, node, 120).times.fsync, 0.99);
+      const seconds = quantile(recentLoad(samples, node, 120).histograms.fsync, 0.99);
       return seconds === null ? [] : [{node, seconds}];
     })
     .sort((a, b) => b.seconds - a.seconds);
-  if (all.length < 2) {
+  if (latencies.length < 2) {
     return null;
   }
-  const others = all[Math.floor(all.length / 2)].seconds;
-  return all[0].seconds > 0.02 && all[0].seconds > 3 * others ? {...all[0], others} : null;
+  const medianSeconds = latencies[Math.floor(latencies.length / 2)].seconds;
+  return latencies[0].seconds > 0.02 && latencies[0].seconds > 3 * medianSeconds
+    ? {...latencies[0], others: medianSeconds}
+    : null;
 }
 
 /**
@@ -240,25 +242,25 @@ export function findSlowDisk(ticks, nodes) {
 
 /**
  * Merges the nodes' hot keys; each node counts only its own clients' requests.
- * @param {TopDocument[]} answers
+ * @param {TopDocument[]} responses
  * @returns {HotKey[]} the most requested first
  */
-export function mergeHotKeys(answers) {
+export function mergeHotKeys(responses) {
   /** @type {Map<string, HotKey>} */
-  const found = new Map();
-  const all = answers.reduce((sum, top) => sum + top.requests / (top.seconds || 1), 0);
-  for (const top of answers) {
-    for (const one of top.keys) {
-      const path = encodedPathOf(one);
-      const strong = one.strong === true;
-      const sum = found.get(`${strong} ${path}`) ?? {path, strong, perSecond: 0, share: 0, writes: 0};
-      sum.perSecond += one.requests / (top.seconds || 1);
-      sum.writes += one.writes / (top.seconds || 1);
-      sum.share = sum.perSecond / (all || 1);
-      found.set(`${strong} ${path}`, sum);
+  const hotKeys = new Map();
+  const totalRate = responses.reduce((sum, top) => sum + top.requests / (top.seconds || 1), 0);
+  for (const top of responses) {
+    for (const entry of top.keys) {
+      const path = encodedPathOf(entry);
+      const strong = entry.strong === true;
+      const sum = hotKeys.get(`${strong} ${path}`) ?? {path, strong, perSecond: 0, share: 0, writes: 0};
+      sum.perSecond += entry.requests / (top.seconds || 1);
+      sum.writes += entry.writes / (top.seconds || 1);
+      sum.share = sum.perSecond / (totalRate || 1);
+      hotKeys.set(`${strong} ${path}`, sum);
     }
   }
-  return [...found.values()].sort((a, b) => b.perSecond - a.perSecond);
+  return [...hotKeys.values()].sort((a, b) => b.perSecond - a.perSecond);
 }
 
 /**
@@ -266,49 +268,49 @@ export function mergeHotKeys(answers) {
  * @typedef {object} Budget
  * @property {number} allowed the share of requests that may miss it
  * @property {number} [withinMillis] the latency threshold; absent for the availability objective
- * @property {number} left the remaining share of the error budget; negative if it is exceeded
+ * @property {number} remaining the remaining share of the error budget; negative if it is exceeded
  * @property {number} burnRate the burn rate of the last hour; at 1 the budget lasts exactly its period
  */
 
 /**
  * Merges the nodes' error budgets; each node counts only its own clients' requests.
- * @param {ObjectivesDocument[]} answers
+ * @param {ObjectivesDocument[]} responses
  * @returns {Map<string, Budget[]>} by percent-encoded bucket name; the empty name stands for all other buckets
  */
-export function budgets(answers) {
+export function mergeBudgets(responses) {
   /** @type {Map<string, Map<string, ObjectiveDocument>>} */
   const sums = new Map();
-  for (const one of answers.flatMap((answer) => answer.objectives)) {
-    const path = one.others ? "" : nameIn(one, "bucket");
+  for (const objective of responses.flatMap((response) => response.objectives)) {
+    const path = objective.others ? "" : encodedNameOf(objective, "bucket");
     const bucket = sums.get(path) ?? new Map();
-    const sum = bucket.get(one.objective);
-    bucket.set(one.objective, sum ? sumObjectives(sum, one) : one);
+    const sum = bucket.get(objective.objective);
+    bucket.set(objective.objective, sum ? sumObjectives(sum, objective) : objective);
     sums.set(path, bucket);
   }
-  /** @param {number} all @param {number} missed @param {number} allowed */
-  const used = (all, missed, allowed) => (missed === 0 ? 0 : missed / (all * allowed));
+  /** @param {number} requests @param {number} missed @param {number} allowed */
+  const budgetUsed = (requests, missed, allowed) => (missed === 0 ? 0 : missed / (requests * allowed));
   return new Map(
     [...sums].map(([path, bucket]) => [
       path,
-      [...bucket.values()].map(({allowed, withinMillis, ...one}) => ({
+      [...bucket.values()].map(({allowed, withinMillis, ...objective}) => ({
         allowed,
         withinMillis,
-        left: 1 - used(one.requests, one.missed, allowed),
-        burnRate: used(one.hourRequests, one.hourMissed, allowed),
+        remaining: 1 - budgetUsed(objective.requests, objective.missed, allowed),
+        burnRate: budgetUsed(objective.hourRequests, objective.hourMissed, allowed),
       })),
     ]),
   );
 }
 
 /**
- * @param {ObjectiveDocument} one
+ * @param {ObjectiveDocument} objective
  * @param {ObjectiveDocument} other the same objective from another node
  * @returns {ObjectiveDocument}
  */
-const sumObjectives = (one, other) => ({
-  ...one,
-  requests: one.requests + other.requests,
-  missed: one.missed + other.missed,
-  hourRequests: one.hourRequests + other.hourRequests,
-  hourMissed: one.hourMissed + other.hourMissed,
+const sumObjectives = (objective, other) => ({
+  ...objective,
+  requests: objective.requests + other.requests,
+  missed: objective.missed + other.missed,
+  hourRequests: objective.hourRequests + other.hourRequests,
+  hourMissed: objective.hourMissed + other.hourMissed,
 });

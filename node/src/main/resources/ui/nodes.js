@@ -1,35 +1,47 @@
 /** The node comparison page and the detail page of one node. */
-import {json} from "./api.js";
+import {fetchJson} from "./api.js";
 import {h} from "./lib/preact.module.js";
-import {charts} from "./loads.js";
+import {loadCharts} from "./loads.js";
 import {recentLoad, quantile} from "./metrics.js";
-import {problem, slowDiskWarning, pendingHints} from "./overview.js";
-import {button, command, empty, head, members, nodeName, outcome, confirmButton, run, section, table} from "./parts.js";
-import {may, shared} from "./state.js";
-import {formatLatency, bytes, count, number, span} from "./text.js";
+import {problemItem, slowDiskWarning, pendingHints} from "./overview.js";
+import {
+  button,
+  commandText,
+  emptyNote,
+  pageHeader,
+  sortedMembers,
+  nodeLink,
+  actionStatus,
+  confirmButton,
+  runAction,
+  section,
+  table,
+} from "./parts.js";
+import {hasPermission, appState} from "./state.js";
+import {formatLatency, formatBytes, formatCount, formatNumber, formatDuration} from "./text.js";
 
 /** @param {MemberDocument} member */
-function state(member) {
-  const [tone, text] = !member.reachable
+function stateBadge(member) {
+  const [colorClass, text] = !member.reachable
     ? ["bad", member.state === "alive" ? "not responding" : member.state]
     : member.conditions.length > 0
       ? ["warning", member.conditions.join(", ")]
       : member.state === "alive"
         ? ["good", "alive"]
         : ["warning", member.state];
-  return h("span", {class: `state ${tone}`}, text);
+  return h("span", {class: `state ${colorClass}`}, text);
 }
 
 /** @param {Record<string, number>} gauges */
-function disk(gauges) {
+function diskUsage(gauges) {
   const used = gauges["disk.log_live"] + gauges["disk.log_dead"] + gauges["disk.index"];
   const free = gauges["disk.free"];
   return h(
     "span",
     null,
-    bytes(used),
+    formatBytes(used),
     " ",
-    h("span", {class: "quiet"}, `${bytes(free)} free`),
+    h("span", {class: "quiet"}, `${formatBytes(free)} free`),
     h("meter", {min: 0, max: used + free, value: used, high: (used + free) * 0.85, "aria-label": "Disk used"}),
   );
 }
@@ -38,7 +50,7 @@ function disk(gauges) {
  * @param {number | null} seconds
  * @param {number} maxSeconds the maximum across all nodes, which gets a full-length bar
  */
-function timeBar(seconds, maxSeconds) {
+function latencyBar(seconds, maxSeconds) {
   return seconds === null
     ? "–"
     : h(
@@ -49,51 +61,51 @@ function timeBar(seconds, maxSeconds) {
       );
 }
 
-function comparison() {
-  const rows = members().map((member) => {
-    const load = recentLoad(shared.ticks, member.name, 120);
-    const reading = member.reachable && !shared.outage ? shared.readings[member.name] : undefined;
+function comparisonTable() {
+  const rows = sortedMembers().map((member) => {
+    const load = recentLoad(appState.samples, member.name, 120);
+    const scrape = member.reachable && !appState.outage ? appState.scrapes[member.name] : undefined;
     return {
       member,
       load,
-      reading,
-      writes: quantile(load.times.writes, 0.99),
-      fsync: quantile(load.times.fsync, 0.99),
+      scrape,
+      writes: quantile(load.histograms.writes, 0.99),
+      fsync: quantile(load.histograms.fsync, 0.99),
     };
   });
-  const maxLatency = (/** @type {"writes" | "fsync"} */ what) => Math.max(...rows.map((row) => row[what] ?? 0));
+  const maxLatency = (/** @type {"writes" | "fsync"} */ metric) => Math.max(...rows.map((row) => row[metric] ?? 0));
   return table(
     "Nodes",
     ["Node", "State", ".Requests", ".Write p99", ".fsync p99", ".Keys", "Disk", ".Uptime"],
-    rows.map(({member, load, reading, writes, fsync}) => ({
+    rows.map(({member, load, scrape, writes, fsync}) => ({
       key: member.name,
       cells: [
-        nodeName(member.name),
-        state(member),
+        nodeLink(member.name),
+        stateBadge(member),
         load.seconds > 0
-          ? `${number(((load.counts.reads ?? 0) + (load.counts.writes ?? 0)) / load.seconds, 1)}/s`
+          ? `${formatNumber(((load.counts.reads ?? 0) + (load.counts.writes ?? 0)) / load.seconds, 1)}/s`
           : "–",
-        timeBar(writes, maxLatency("writes")),
-        timeBar(fsync, maxLatency("fsync")),
-        reading ? number(reading.gauges.keys ?? 0) : "–",
-        reading ? disk(reading.gauges) : "–",
-        reading ? span(reading.uptime) : "–",
+        latencyBar(writes, maxLatency("writes")),
+        latencyBar(fsync, maxLatency("fsync")),
+        scrape ? formatNumber(scrape.gauges.keys ?? 0) : "–",
+        scrape ? diskUsage(scrape.gauges) : "–",
+        scrape ? formatDuration(scrape.uptime) : "–",
       ],
     })),
   );
 }
 
-/** @param {string} node @param {string} path @param {string} done */
-const adminAction = (node, path, done) => async () => {
-  await json(path, {method: "POST", node, timeoutMillis: 60_000});
-  return done;
+/** @param {string} node @param {string} path @param {string} successMessage */
+const adminAction = (node, path, successMessage) => async () => {
+  await fetchJson(path, {method: "POST", node, timeoutMillis: 60_000});
+  return successMessage;
 };
 
 /** @param {MemberDocument} member */
 function actionButtons(member) {
   const node = member.name;
-  if (!may("admin")) {
-    return empty("Draining and repairing require a token with admin permission.");
+  if (!hasPermission("admin")) {
+    return emptyNote("Draining and repairing require a token with admin permission.");
   }
   return h(
     "p",
@@ -101,7 +113,7 @@ function actionButtons(member) {
     member.conditions.includes("draining")
       ? button(
           "Undrain",
-          () => void run("node", adminAction(node, "v1/admin/undrain", "The node is serving clients again.")),
+          () => void runAction("node", adminAction(node, "v1/admin/undrain", "The node is serving clients again.")),
         )
       : confirmButton(
           "Drain",
@@ -112,12 +124,12 @@ function actionButtons(member) {
     button(
       "Run repair",
       () =>
-        void run(
+        void runAction(
           "node",
           adminAction(node, "v1/admin/repair", "Comparing all of the node's partitions with their other owners."),
         ),
     ),
-    outcome("node"),
+    actionStatus("node"),
   );
 }
 
@@ -127,9 +139,9 @@ function unreachableAdvice(node) {
     "p",
     null,
     "Start it on its machine with ",
-    command("sudo systemctl start gramme"),
+    commandText("sudo systemctl start gramme"),
     " or ",
-    command("gramme node start"),
+    commandText("gramme node start"),
     "; it catches up automatically. If its disk is lost, ",
     h("a", {href: "#/changes"}, `replace or remove ${node}`),
     ".",
@@ -138,72 +150,72 @@ function unreachableAdvice(node) {
 
 /** @param {MemberDocument} member */
 function nodeDetails(member) {
-  const reading = member.reachable ? shared.readings[member.name] : undefined;
+  const scrape = member.reachable ? appState.scrapes[member.name] : undefined;
   const name = member.name;
-  const about = (shared.cluster?.troubles ?? []).filter((trouble) => trouble.member === name);
+  const problems = (appState.cluster?.troubles ?? []).filter((trouble) => trouble.member === name);
   const hints = pendingHints().filter((hint) => hint.node === name);
   /** @type {[string, preact.ComponentChildren][]} */
   const facts = [
-    ["State", state(member)],
+    ["State", stateBadge(member)],
     ["Zone", member.zone],
     ["Share", `${member.partitions} partitions, weight ${member.weight / 100}`],
     ["Data", member.data],
     ["Admin", member.admin],
     ["Peers", member.peer],
   ];
-  if (reading) {
+  if (scrape) {
     facts.push(
-      ["Release", reading.version],
-      ["Uptime", span(reading.uptime)],
-      ["Disk", disk(reading.gauges)],
-      ["Memory", bytes(reading.gauges["memory.heap"] ?? 0)],
-      ["Clock skew", formatLatency(Math.abs(reading.gauges.skew ?? 0))],
-      ["Connections", number(reading.gauges.connections ?? 0)],
+      ["Release", scrape.version],
+      ["Uptime", formatDuration(scrape.uptime)],
+      ["Disk", diskUsage(scrape.gauges)],
+      ["Memory", formatBytes(scrape.gauges["memory.heap"] ?? 0)],
+      ["Clock skew", formatLatency(Math.abs(scrape.gauges.skew ?? 0))],
+      ["Connections", formatNumber(scrape.gauges.connections ?? 0)],
     );
   }
   return [
     h("p", {class: "back"}, h("a", {href: "#/nodes"}, "All nodes")),
-    head(name),
-    (about.length > 0 || hints.length > 0) &&
+    pageHeader(name),
+    (problems.length > 0 || hints.length > 0) &&
       h(
         "ul",
         {class: "reasons"},
-        about.map(problem),
+        problems.map(problemItem),
         hints.map((hint) =>
           h(
             "li",
             {key: hint.holder},
-            `${hint.holder} stores ${count(hint.pending, "hint")} for this node, ${bytes(hint.bytes)}.`,
+            `${hint.holder} stores ${formatCount(hint.pending, "hint")} for this node, ${formatBytes(hint.bytes)}.`,
           ),
         ),
       ),
     h(
       "dl",
       {class: "facts"},
-      facts.map(([what, value]) => h("div", {key: what}, h("dt", null, what), h("dd", null, value))),
+      facts.map(([label, value]) => h("div", {key: label}, h("dt", null, label), h("dd", null, value))),
     ),
-    charts(name),
+    loadCharts(name),
     section("Actions", member.reachable ? actionButtons(member) : unreachableAdvice(name)),
   ];
 }
 
 /** @param {string[]} path */
-export function nodes([wanted = ""]) {
-  const member = members().find((one) => one.name === decodeURIComponent(wanted));
+export function nodesPage([nameSegment = ""]) {
+  const member = sortedMembers().find((candidate) => candidate.name === decodeURIComponent(nameSegment));
   if (member) {
     return nodeDetails(member);
   }
-  const unjoined = shared.cluster?.withoutSeat ?? [];
-  const slow = slowDiskWarning();
+  const unjoinedNodes = appState.cluster?.withoutSeat ?? [];
+  const slowDisk = slowDiskWarning();
   return [
-    head("Nodes", "Requests and latencies cover the last two minutes."),
-    slow && h("p", {class: "remark", role: "status"}, slow),
-    comparison(),
-    unjoined.length > 0 &&
+    pageHeader("Nodes", "Requests and latencies cover the last two minutes."),
+    slowDisk && h("p", {class: "remark", role: "status"}, slowDisk),
+    comparisonTable(),
+    unjoinedNodes.length > 0 &&
       h(
         "p",
         {class: "remark"},
-        `Running, but not in the ring: ${unjoined.map((node) => node.name).join(", ")}. `,
+        `Running, but not in the ring: ${unjoinedNodes.map((node) => node.name).join(", ")}. `,
         h("a", {href: "#/changes"}, "Add to the ring"),
       ),
   ];

@@ -1,36 +1,36 @@
 /** The start page: the cluster's health, its problems and its load. */
 import {h} from "./lib/preact.module.js";
-import {charts} from "./loads.js";
+import {loadCharts} from "./loads.js";
 import {findSlowDisk} from "./metrics.js";
-import {empty, head, members, section} from "./parts.js";
-import {regions} from "./regions.js";
-import {shared} from "./state.js";
-import {formatLatency, count, moment, escaped} from "./text.js";
+import {emptyNote, pageHeader, sortedMembers, section} from "./parts.js";
+import {regionsSection} from "./regions.js";
+import {appState} from "./state.js";
+import {formatLatency, formatCount, renderTime, renderText} from "./text.js";
 
 /** @param {ClusterDocument} cluster */
 function healthSummary(cluster) {
   const {ok, degraded, withoutQuorum} = cluster.partitions;
-  const all = ok + degraded + withoutQuorum;
+  const total = ok + degraded + withoutQuorum;
   if (withoutQuorum > 0) {
     return [
       "No quorum for some keys",
-      `${withoutQuorum} of ${all} partitions have too few live owners for normal reads and writes.`,
+      `${withoutQuorum} of ${total} partitions have too few live owners for normal reads and writes.`,
     ];
   } else if (degraded > 0) {
     return [
       "Degraded, but serving",
-      `${degraded} of ${all} partitions are missing one of their ${cluster.n} replicas. Every key can be read and written.`,
+      `${degraded} of ${total} partitions are missing one of their ${cluster.n} replicas. Every key can be read and written.`,
     ];
   }
   return [
     cluster.healthy ? "The cluster is healthy" : "Serving, with warnings",
-    `${count(all, "partition")} with ${count(cluster.n, "replica")} each, on ${count(cluster.members.length, "node")}.`,
+    `${formatCount(total, "partition")} with ${formatCount(cluster.n, "replica")} each, on ${formatCount(cluster.members.length, "node")}.`,
   ];
 }
 
 /** Lists the pending hints by storing node and target node. */
 export function pendingHints() {
-  return Object.entries(shared.hints).flatMap(([holder, hints]) =>
+  return Object.entries(appState.hints).flatMap(([holder, hints]) =>
     hints.targets.filter((target) => target.pending > 0).map((target) => ({holder, ...target})),
   );
 }
@@ -38,8 +38,8 @@ export function pendingHints() {
 /** Renders a warning about a node with a slow disk, if there is one. */
 export function slowDiskWarning() {
   const slow = findSlowDisk(
-    shared.ticks,
-    members().map((member) => member.name),
+    appState.samples,
+    sortedMembers().map((member) => member.name),
   );
   return (
     slow && [
@@ -51,8 +51,8 @@ export function slowDiskWarning() {
 }
 
 /** Lists drained nodes, in case an operator forgot to undrain them. */
-const drained = () =>
-  members()
+const drainedNodeItems = () =>
+  sortedMembers()
     .filter((member) => member.conditions.includes("draining"))
     .map(({name}) =>
       h(
@@ -64,11 +64,16 @@ const drained = () =>
     );
 
 /** Renders the partition moves in progress. */
-function moves() {
-  const moving = shared.ring?.targets?.filter((row) => row.length > 0).length ?? 0;
+function movesItem() {
+  const moving = appState.ring?.targets?.filter((row) => row.length > 0).length ?? 0;
   return (
     moving > 0 &&
-    h("li", null, `${count(moving, "partition")} moving to other nodes. `, h("a", {href: "#/changes"}, "Show progress"))
+    h(
+      "li",
+      null,
+      `${formatCount(moving, "partition")} moving to other nodes. `,
+      h("a", {href: "#/changes"}, "Show progress"),
+    )
   );
 }
 
@@ -76,46 +81,53 @@ function moves() {
  * Renders a node's problem with its start time and remedy.
  * @param {ClusterDocument["troubles"][number]} trouble
  */
-export function problem({member, reason, since, text, next}) {
+export function problemItem({member, reason, since, text, next}) {
   return h(
     "li",
     {key: `${member} ${reason}`},
     reason.startsWith("region-") ? member : h("a", {href: `#/nodes/${encodeURIComponent(member)}`}, member),
-    escaped(text.startsWith(`${member} `) ? text.slice(member.length) : `: ${text}`),
+    renderText(text.startsWith(`${member} `) ? text.slice(member.length) : `: ${text}`),
     " (since ",
-    moment(since),
+    renderTime(since),
     ")",
-    next && h("p", {class: "quiet"}, "Remedy: ", escaped(next)),
+    next && h("p", {class: "quiet"}, "Remedy: ", renderText(next)),
   );
 }
 
-export function overview() {
-  const cluster = /** @type {ClusterDocument} */ (shared.cluster);
-  const [title, about] = healthSummary(cluster);
-  const kept = pendingHints();
-  const hints = kept.reduce((sum, hint) => sum + hint.pending, 0);
-  const away = [...new Set(kept.map((hint) => hint.node))].sort().join(", ");
-  const reasons = cluster.troubles.map(problem);
+export function overviewPage() {
+  const cluster = /** @type {ClusterDocument} */ (appState.cluster);
+  const [title, summary] = healthSummary(cluster);
+  const pending = pendingHints();
+  const hintCount = pending.reduce((sum, hint) => sum + hint.pending, 0);
+  const hintTargets = [...new Set(pending.map((hint) => hint.node))].sort().join(", ");
+  const problems = cluster.troubles.map(problemItem);
   const slow = slowDiskWarning();
-  const rest = [
+  const notices = [
     slow && h("li", {key: "slow"}, slow),
-    hints > 0 && h("li", null, `${count(hints, "hint")} pending for ${away}. `, h("a", {href: "#/ring"}, "See where")),
-    moves(),
-    ...drained(),
+    hintCount > 0 &&
+      h(
+        "li",
+        null,
+        `${formatCount(hintCount, "hint")} pending for ${hintTargets}. `,
+        h("a", {href: "#/ring"}, "See where"),
+      ),
+    movesItem(),
+    ...drainedNodeItems(),
   ].filter(Boolean);
-  const events = shared.events.slice(-6).reverse();
+  const events = appState.events.slice(-6).reverse();
   return [
-    head(title, about),
-    (reasons.length > 0 || rest.length > 0) && h("ul", {class: "reasons", "aria-label": "Problems"}, reasons, rest),
-    regions(),
-    charts(),
+    pageHeader(title, summary),
+    (problems.length > 0 || notices.length > 0) &&
+      h("ul", {class: "reasons", "aria-label": "Problems"}, problems, notices),
+    regionsSection(),
+    loadCharts(),
     section(
       "Recent events",
-      events.length === 0 ? empty("This node has no events yet.") : eventList(events),
+      events.length === 0 ? emptyNote("This node has no events yet.") : eventList(events),
       h("p", null, h("a", {href: "#/history"}, "All events and the audit log")),
     ),
-    members().length === 1 &&
-      empty(
+    sortedMembers().length === 1 &&
+      emptyNote(
         "A single node stores only one replica of each key. Add nodes under ",
         h("a", {href: "#/changes"}, "Changes"),
         ".",
@@ -132,9 +144,9 @@ export function eventList(events) {
       h(
         "li",
         {key: `${event.node} ${event.sequence}`, class: event.alarm ? "alarm" : ""},
-        moment(event.at),
+        renderTime(event.at),
         event.node && h("b", null, event.node),
-        h("span", null, escaped(event.text)),
+        h("span", null, renderText(event.text)),
       ),
     ),
   );

@@ -1,24 +1,24 @@
 /** UI components that the pages share. */
 import {h} from "./lib/preact.module.js";
-import {redraw, shared} from "./state.js";
-import {bytesOf, decoded} from "./text.js";
+import {redraw, appState} from "./state.js";
+import {percentDecode, decodeUtf8} from "./text.js";
 
 /** The id of the open confirmation prompt. @type {string | null} */
-let openPrompt = null;
+let openPromptId = null;
 
 /** The id of the prompt whose button receives the focus on the next draw. @type {string | null} */
-let focused = null;
+let promptToFocus = null;
 
-/** The status of each action, by the name of the place that displays it. @type {Map<string, {busy: boolean, good: boolean, text: string}>} */
-const statuses = new Map();
+/** The status of each action, by its status key. @type {Map<string, {busy: boolean, ok: boolean, text: string}>} */
+const actionStatuses = new Map();
 
 /**
  * Renders a page header.
  * @param {string} title
- * @param {preact.ComponentChildren} [about]
+ * @param {preact.ComponentChildren} [description]
  */
-export function head(title, about) {
-  return h("header", {class: "head"}, h("h1", {tabIndex: -1}, title), about && h("p", null, about));
+export function pageHeader(title, description) {
+  return h("header", {class: "head"}, h("h1", {tabIndex: -1}, title), description && h("p", null, description));
 }
 
 /**
@@ -31,80 +31,84 @@ export function section(title, ...children) {
 }
 
 /** @param {...preact.ComponentChildren} children */
-export function empty(...children) {
+export function emptyNote(...children) {
   return h("p", {class: "empty"}, ...children);
 }
 
 /** @param {string} command the equivalent shell command */
-export function command(command) {
+export function commandText(command) {
   return h("code", {class: "command"}, command);
 }
 
 /**
- * Runs an action and records its status for {@link outcome}.
- * @param {string} place
- * @param {() => Promise<string | void>} work may return a message to display
+ * Runs an action and records its status for {@link actionStatus}.
+ * @param {string} statusKey
+ * @param {() => Promise<string | void>} action may return a message to display
  */
-export async function run(place, work) {
-  if (statuses.get(place)?.busy) {
+export async function runAction(statusKey, action) {
+  if (actionStatuses.get(statusKey)?.busy) {
     return;
   }
-  statuses.set(place, {busy: true, good: true, text: ""});
-  openPrompt = null;
+  actionStatuses.set(statusKey, {busy: true, ok: true, text: ""});
+  openPromptId = null;
   redraw();
   try {
-    statuses.set(place, {busy: false, good: true, text: (await work()) ?? ""});
+    actionStatuses.set(statusKey, {busy: false, ok: true, text: (await action()) ?? ""});
   } catch (error) {
-    statuses.set(place, {busy: false, good: false, text: error instanceof Error ? error.message : String(error)});
+    actionStatuses.set(statusKey, {
+      busy: false,
+      ok: false,
+      text: error instanceof Error ? error.message : String(error),
+    });
   }
   redraw();
 }
 
-/** @param {string} place */
-export function isBusy(place) {
-  return statuses.get(place)?.busy ?? false;
+/** @param {string} statusKey */
+export function isBusy(statusKey) {
+  return actionStatuses.get(statusKey)?.busy ?? false;
 }
 
 /**
- * Renders the status of a place's latest action.
- * @param {string} place
+ * Renders the status of the latest action with a status key.
+ * @param {string} statusKey
  */
-export function outcome(place) {
-  const work = statuses.get(place) ?? statuses.get(loading(place));
-  const failed = work?.good === false;
+export function actionStatus(statusKey) {
+  const status = actionStatuses.get(statusKey) ?? actionStatuses.get(loadStatusKey(statusKey));
+  const failed = status?.ok === false;
   return h(
     "p",
     {class: `outcome ${failed ? "bad" : "good"}`, role: "status"},
-    work?.busy ? "…" : [failed && h("b", null, "Failed: "), work?.text],
+    status?.busy ? "…" : [failed && h("b", null, "Failed: "), status?.text],
   );
 }
 
-/** @param {string} place */
-const loading = (place) => `load ${place}`;
+/** @param {string} statusKey */
+const loadStatusKey = (statusKey) => `load ${statusKey}`;
 
-/** When the page's data was last requested, by place. @type {Map<string, number>} */
-const loadedAt = new Map();
+/** When the page's data was last requested, by status key. @type {Map<string, number>} */
+const lastLoadTimes = new Map();
 
 /**
  * Loads a page's data once per visit.
- * @param {string} place
- * @param {() => Promise<void>} work
- * @param {number} [every] the refresh interval in milliseconds; refreshes show neither progress nor errors
+ * @param {string} statusKey
+ * @param {() => Promise<void>} action
+ * @param {number} [refreshMillis] the refresh interval in milliseconds; refreshes show neither progress nor errors
  */
-export function visit(place, work, every = Infinity) {
-  const last = loadedAt.get(place);
+export function loadOnVisit(statusKey, action, refreshMillis = Infinity) {
+  const last = lastLoadTimes.get(statusKey);
   if (last === undefined) {
-    loadedAt.set(place, Date.now());
-    // Use a separate place, so that an action started during the load is not ignored as busy.
-    void run(loading(place), work);
-  } else if (Date.now() - last > every) {
+    lastLoadTimes.set(statusKey, Date.now());
+    // Use a separate status key, so that an action started during the load is not ignored as busy.
+    void runAction(loadStatusKey(statusKey), action);
+  } else if (Date.now() - last > refreshMillis) {
     // Prevent overlapping refreshes.
-    loadedAt.set(place, Infinity);
+    lastLoadTimes.set(statusKey, Infinity);
     const done = () => {
-      loadedAt.set(place, Date.now());
+      lastLoadTimes.set(statusKey, Date.now());
       redraw();
     };
-    void work().then(done, done);
+    void action().then(done, done);
   }
 }
 
@@ -115,60 +119,64 @@ export function visit(place, work, every = Infinity) {
  * @param {string} label the table's aria-label
  * @param {T[]} before the current rows
  * @param {T[]} after the new rows
- * @param {(one: T) => string} name
+ * @param {(one: T) => string} idOf
  * @returns {T[]}
  */
-export function stableRows(label, before, after, name) {
+export function keepRowsWhileInUse(label, before, after, idOf) {
   // Ignore hover on touch screens, on which the last touched element stays hovered.
-  const using = matchMedia("(hover: hover)").matches ? ":is(:hover, :focus-within)" : ":focus-within";
-  if (before.length === 0 || !document.querySelector(`table[aria-label="${label}"]${using}`)) {
+  const inUseSelector = matchMedia("(hover: hover)").matches ? ":is(:hover, :focus-within)" : ":focus-within";
+  if (before.length === 0 || !document.querySelector(`table[aria-label="${label}"]${inUseSelector}`)) {
     return after;
   }
-  const fresh = new Map(after.map((one) => [name(one), one]));
-  return before.map((one) => fresh.get(name(one)) ?? one);
+  const fresh = new Map(after.map((item) => [idOf(item), item]));
+  return before.map((item) => fresh.get(idOf(item)) ?? item);
 }
 
 /** The filter text of each list, by the list's name. @type {Map<string, string>} */
-const filters = new Map();
+const filterTexts = new Map();
 const FILTER_THRESHOLD = 20;
 const MAX_VISIBLE_ITEMS = 100;
 
 /**
  * Truncates a long list and provides a filter field for it.
  * @template T
- * @param {string} what the plural name of the items
+ * @param {string} pluralNoun the plural name of the items
  * @param {T[]} all
  * @param {(one: T) => string} text
- * @returns {{shown: T[], control: preact.ComponentChildren}}
+ * @returns {{visible: T[], control: preact.ComponentChildren}}
  */
-export function filterList(what, all, text) {
-  const wanted = (filters.get(what) ?? "").toLowerCase();
-  const found = wanted === "" ? all : all.filter((one) => text(one).toLowerCase().includes(wanted));
+export function filterList(pluralNoun, all, text) {
+  const filterText = (filterTexts.get(pluralNoun) ?? "").toLowerCase();
+  const matches = filterText === "" ? all : all.filter((item) => text(item).toLowerCase().includes(filterText));
   const onInput = (/** @type {any} */ event) => {
-    filters.set(what, event.currentTarget.value);
+    filterTexts.set(pluralNoun, event.currentTarget.value);
     redraw();
   };
   const control = all.length > FILTER_THRESHOLD && [
-    h("div", {class: "row"}, field(`Filter ${what}`, {type: "search", defaultValue: filters.get(what), onInput})),
+    h(
+      "div",
+      {class: "row"},
+      field(`Filter ${pluralNoun}`, {type: "search", defaultValue: filterTexts.get(pluralNoun), onInput}),
+    ),
     h(
       "p",
       {class: "quiet", role: "status"},
-      found.length > MAX_VISIBLE_ITEMS
-        ? `The first ${MAX_VISIBLE_ITEMS} of ${found.length} ${what}.`
-        : `${found.length} of ${all.length} ${what}.`,
+      matches.length > MAX_VISIBLE_ITEMS
+        ? `The first ${MAX_VISIBLE_ITEMS} of ${matches.length} ${pluralNoun}.`
+        : `${matches.length} of ${all.length} ${pluralNoun}.`,
     ),
   ];
-  return {shown: found.slice(0, MAX_VISIBLE_ITEMS), control};
+  return {visible: matches.slice(0, MAX_VISIBLE_ITEMS), control};
 }
 
 /** Clears statuses, prompts and filters on navigation. */
 export function resetPageState() {
-  openPrompt = null;
-  loadedAt.clear();
-  filters.clear();
-  for (const [place, work] of statuses) {
-    if (!work.busy) {
-      statuses.delete(place);
+  openPromptId = null;
+  lastLoadTimes.clear();
+  filterTexts.clear();
+  for (const [statusKey, status] of actionStatuses) {
+    if (!status.busy) {
+      actionStatuses.delete(statusKey);
     }
   }
 }
@@ -186,44 +194,44 @@ export function button(label, onClick, attributes) {
  * Renders a button for an irreversible action, which asks for confirmation inline.
  * @param {string} label
  * @param {string} question
- * @param {string} place the place that displays the outcome
- * @param {() => Promise<string | void>} work
+ * @param {string} statusKey identifies the element that displays the outcome
+ * @param {() => Promise<string | void>} action
  */
-export function confirmButton(label, question, place, work) {
-  const id = `${place} ${question}`;
+export function confirmButton(label, question, statusKey, action) {
+  const id = `${statusKey} ${question}`;
   /** @param {string | null} next the prompt to open, or null to close it */
   const setPrompt = (next) => () => {
-    openPrompt = next;
-    focused = id;
+    openPromptId = next;
+    promptToFocus = id;
     redraw();
   };
   // Keep the keyboard focus at the position of the prompt.
   const ref = (/** @type {HTMLElement | null} */ element) => {
-    if (element && focused === id) {
-      focused = null;
+    if (element && promptToFocus === id) {
+      promptToFocus = null;
       element.focus();
     }
   };
-  if (openPrompt !== id) {
+  if (openPromptId !== id) {
     return button(label, setPrompt(id), {ref});
   }
-  const yes = () => {
+  const onConfirm = () => {
     setPrompt(null)();
-    void run(place, work);
+    void runAction(statusKey, action);
   };
   return h(
     "span",
     {key: `${label}?`, class: "question", role: "group", "aria-label": question},
     question,
     " ",
-    button(label, yes, {class: "danger", ref}),
+    button(label, onConfirm, {class: "danger", ref}),
     " ",
     button("No", setPrompt(null)),
   );
 }
 
 /** A ref callback for a newly opened element: focuses its first field, which scrolls it into view. @param {HTMLElement | null} opened */
-export function autofocus(opened) {
+export function focusFirstField(opened) {
   /** @type {HTMLElement | null | undefined} */ (opened?.querySelector("textarea, input, select, button"))?.focus();
 }
 
@@ -249,28 +257,28 @@ async function copy(text) {
 
 /** Renders a button that copies text and confirms it. @param {string} text */
 export function copyButton(text) {
-  const place = `copy ${text}`;
+  const statusKey = `copy ${text}`;
   return [
     button(
       "Copy",
       () =>
-        void run(place, async () => {
+        void runAction(statusKey, async () => {
           await copy(text);
           return "Copied.";
         }),
     ),
-    outcome(place),
+    actionStatus(statusKey),
   ];
 }
 
 /**
  * Renders a form that runs an action with its fields on submit.
- * @param {string} place
- * @param {(fields: Record<string, string>, form: HTMLFormElement) => Promise<string | void>} work
+ * @param {string} statusKey
+ * @param {(fields: Record<string, string>, form: HTMLFormElement) => Promise<string | void>} action
  * @param {Record<string, any>} attributes
  * @param {...preact.ComponentChildren} children
  */
-export function form(place, work, attributes, ...children) {
+export function form(statusKey, action, attributes, ...children) {
   return h(
     "form",
     {
@@ -279,7 +287,7 @@ export function form(place, work, attributes, ...children) {
         event.preventDefault();
         const target = event.currentTarget;
         const fields = Object.fromEntries(Array.from(new FormData(target), ([name, value]) => [name, String(value)]));
-        void run(place, () => work(fields, target));
+        void runAction(statusKey, () => action(fields, target));
       },
     },
     ...children,
@@ -307,8 +315,8 @@ export function field(label, attributes, hint) {
  * @param {string} path
  * @param {string} placeholder
  */
-export function nameInput(path, placeholder) {
-  const text = decoded(bytesOf(path));
+export function nameInputAttributes(path, placeholder) {
+  const text = decodeUtf8(percentDecode(path));
   return text === null ? {placeholder: "binary name"} : {defaultValue: text, placeholder};
 }
 
@@ -318,7 +326,7 @@ export function nameInput(path, placeholder) {
  * @param {Record<string, any>} attributes
  * @param {(string | [string, string])[]} options values, or pairs of value and label
  */
-export function choice(label, {value: initial, ...attributes}, options) {
+export function selectField(label, {value: initialValue, ...attributes}, options) {
   return h(
     "label",
     {class: "field"},
@@ -328,7 +336,7 @@ export function choice(label, {value: initial, ...attributes}, options) {
       attributes,
       options.map((option) => {
         const [value, text] = typeof option === "string" ? [option, option] : option;
-        return h("option", {key: value, value, selected: value === initial}, text);
+        return h("option", {key: value, value, selected: value === initialValue}, text);
       }),
     ),
   );
@@ -337,13 +345,13 @@ export function choice(label, {value: initial, ...attributes}, options) {
 /**
  * Renders a table that collapses into cards on narrow screens.
  * @param {string} label
- * @param {string[]} heads the column headings; a leading dot marks a numeric column
+ * @param {string[]} headings the column headings; a leading dot marks a numeric column
  * @param {{key: string, cells: preact.ComponentChildren[], class?: string}[]} rows
  */
-export function table(label, heads, rows) {
-  const names = heads.map((head) => head.replace(/^\./u, ""));
+export function table(label, headings, rows) {
+  const names = headings.map((heading) => heading.replace(/^\./u, ""));
   /** @param {number} i */
-  const kind = (i) => (heads[i].startsWith(".") ? "number" : "");
+  const columnClass = (i) => (headings[i].startsWith(".") ? "number" : "");
   return h(
     "table",
     {"aria-label": label},
@@ -353,7 +361,7 @@ export function table(label, heads, rows) {
       h(
         "tr",
         null,
-        names.map((name, i) => h("th", {key: name, scope: "col", class: kind(i)}, name)),
+        names.map((name, i) => h("th", {key: name, scope: "col", class: columnClass(i)}, name)),
       ),
     ),
     h(
@@ -363,7 +371,7 @@ export function table(label, heads, rows) {
         h(
           "tr",
           {key: row.key, class: row.class},
-          row.cells.map((cell, i) => h("td", {key: names[i], class: kind(i), "data-head": names[i]}, cell)),
+          row.cells.map((cell, i) => h("td", {key: names[i], class: columnClass(i), "data-head": names[i]}, cell)),
         ),
       ),
     ),
@@ -375,24 +383,24 @@ export function table(label, heads, rows) {
  * @param {string} node
  * @returns {string}
  */
-export function tone(node) {
-  const names = [...(shared.cluster?.members ?? []), ...(shared.cluster?.withoutSeat ?? [])]
+export function nodeColorClass(node) {
+  const names = [...(appState.cluster?.members ?? []), ...(appState.cluster?.withoutSeat ?? [])]
     .map((member) => member.name)
     .sort((a, b) => a.localeCompare(b, "en", {numeric: true}));
   return `tone${Math.max(0, names.indexOf(node)) % 8}`;
 }
 
 /** @param {string} node */
-export function nodeName(node) {
+export function nodeLink(node) {
   return h(
     "a",
-    {class: `node ${tone(node)}`, href: `#/nodes/${encodeURIComponent(node)}`},
+    {class: `node ${nodeColorClass(node)}`, href: `#/nodes/${encodeURIComponent(node)}`},
     h("span", {class: "key"}),
     node,
   );
 }
 
 /** Returns the members sorted by name. @returns {MemberDocument[]} */
-export function members() {
-  return [...(shared.cluster?.members ?? [])].sort((a, b) => a.name.localeCompare(b.name, "en", {numeric: true}));
+export function sortedMembers() {
+  return [...(appState.cluster?.members ?? [])].sort((a, b) => a.name.localeCompare(b.name, "en", {numeric: true}));
 }

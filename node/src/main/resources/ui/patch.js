@@ -1,5 +1,5 @@
 /** Builds the bodies of patches from JSON text. Numbers are never converted, so they keep their digits. No I/O. */
-import {compacted, jsonError} from "./edit.js";
+import {compactJson, jsonError} from "./edit.js";
 
 /** A JSON value: an object's members, or the compact text of anything else. @typedef {Map<string, Tree> | string} Tree */
 
@@ -10,34 +10,34 @@ const isJson = (text) => jsonError(text, "application/json") === null;
  * @param {string} json valid JSON
  * @returns {Tree | null} null if an object outside of arrays has two members with one name
  */
-function treeOf(json) {
-  const tokens = compacted(json).match(/"(?:[^"\\]|\\.)*"|[{}[\],:]|[^{}[\],:"]+/gsu) ?? [];
-  let at = 0;
-  let repeats = false;
+function parseTree(json) {
+  const tokens = compactJson(json).match(/"(?:[^"\\]|\\.)*"|[{}[\],:]|[^{}[\],:"]+/gsu) ?? [];
+  let position = 0;
+  let hasDuplicateName = false;
   /** @returns {Tree} */
-  function next() {
-    const from = at;
-    if (tokens[at] !== "{") {
+  function parseValue() {
+    const from = position;
+    if (tokens[position] !== "{") {
       let depth = 0;
       do {
-        depth += Number(/^[[{]/u.test(tokens[at])) - Number(/^[\]}]/u.test(tokens[at]));
-        at++;
+        depth += Number(/^[[{]/u.test(tokens[position])) - Number(/^[\]}]/u.test(tokens[position]));
+        position++;
       } while (depth > 0);
-      return tokens.slice(from, at).join("");
+      return tokens.slice(from, position).join("");
     }
     const members = new Map();
     // Each member follows a brace or a comma.
-    while (tokens[at++] !== "}" && tokens[at] !== "}") {
-      const name = JSON.parse(tokens[at]);
-      at += 2;
-      repeats ||= members.has(name);
-      members.set(name, next());
+    while (tokens[position++] !== "}" && tokens[position] !== "}") {
+      const name = JSON.parse(tokens[position]);
+      position += 2;
+      hasDuplicateName ||= members.has(name);
+      members.set(name, parseValue());
     }
-    at += members.size === 0 ? 1 : 0;
+    position += members.size === 0 ? 1 : 0;
     return members;
   }
-  const tree = next();
-  return repeats ? null : tree;
+  const tree = parseValue();
+  return hasDuplicateName ? null : tree;
 }
 
 /**
@@ -70,8 +70,8 @@ function difference(before, after) {
  * @returns {string | null} empty if nothing differs; null if no merge patch can express the change
  */
 export function mergePatch(before, after) {
-  const [old, wanted] = [before, after].map((text) => (isJson(text) ? treeOf(text) : null));
-  return old === null || wanted === null ? null : difference(old, wanted);
+  const [old, updated] = [before, after].map((text) => (isJson(text) ? parseTree(text) : null));
+  return old === null || updated === null ? null : difference(old, updated);
 }
 
 /**

@@ -1,15 +1,15 @@
 /** The regions and the replication lag between them, on the start page of a cluster that has several. */
-import {json} from "./api.js";
+import {fetchJson} from "./api.js";
 import {h} from "./lib/preact.module.js";
-import {empty, section, table, visit} from "./parts.js";
-import {shared} from "./state.js";
-import {formatLatency, count, span} from "./text.js";
+import {emptyNote, section, table, loadOnVisit} from "./parts.js";
+import {appState} from "./state.js";
+import {formatLatency, formatCount, formatDuration} from "./text.js";
 
 /** @type {RegionDocument[]} */
-let regionList = [];
+let regionDocuments = [];
 
 async function load() {
-  regionList = (await json("v1/admin/regions")).regions;
+  regionDocuments = (await fetchJson("v1/admin/regions")).regions;
 }
 
 /** @param {RegionDocument["lag"][number]} lag */
@@ -17,14 +17,14 @@ function lagItem({to, seconds, partitionsDue, reportedSecondsAgo}) {
   return h(
     "li",
     {key: to},
-    `to ${to}: ${seconds < 10 ? formatLatency(seconds) : span(seconds)}`,
-    partitionsDue > 0 && `, ${count(partitionsDue, "partition")} to send`,
-    reportedSecondsAgo > 5 && h("span", {class: "quiet"}, ` (reported ${span(reportedSecondsAgo)} ago)`),
+    `to ${to}: ${seconds < 10 ? formatLatency(seconds) : formatDuration(seconds)}`,
+    partitionsDue > 0 && `, ${formatCount(partitionsDue, "partition")} to send`,
+    reportedSecondsAgo > 5 && h("span", {class: "quiet"}, ` (reported ${formatDuration(reportedSecondsAgo)} ago)`),
   );
 }
 
 /** @param {RegionDocument} region */
-function row({name, state, home, n, nodes, nodesAlive, roundTripMillis, progress, lag}) {
+function tableRow({name, state, home, n, nodes, nodesAlive, roundTripMillis, progress, lag}) {
   return {
     key: name,
     class: nodesAlive < nodes ? "odd" : "",
@@ -39,18 +39,18 @@ function row({name, state, home, n, nodes, nodesAlive, roundTripMillis, progress
   };
 }
 
-export function regions() {
-  if ((shared.ring?.regions?.length ?? 0) < 2) {
+export function regionsSection() {
+  if ((appState.ring?.regions?.length ?? 0) < 2) {
     return null;
   }
-  visit("regions", load, 1000);
+  loadOnVisit("regions", load, 1000);
   return section(
     "Regions",
     table(
       "Regions",
       ["Region", "State", ".N", ".Reachable nodes", ".Round trip", "Replication lag"],
-      regionList.map(row),
+      regionDocuments.map(tableRow),
     ),
-    empty(`This node is in ${shared.ring?.region}. The partitions on these pages are those of its region.`),
+    emptyNote(`This node is in ${appState.ring?.region}. The partitions on these pages are those of its region.`),
   );
 }

@@ -3,70 +3,85 @@ import {encodedPathOf} from "./address.js";
 import {queryNodes} from "./api.js";
 import {h} from "./lib/preact.module.js";
 import {mergeHotKeys} from "./metrics.js";
-import {copyButton, empty, head, members, nodeName, section, stableRows, table, visit} from "./parts.js";
-import {formatLatency, moment, name, number, escaped} from "./text.js";
+import {
+  copyButton,
+  emptyNote,
+  pageHeader,
+  sortedMembers,
+  nodeLink,
+  section,
+  keepRowsWhileInUse,
+  table,
+  loadOnVisit,
+} from "./parts.js";
+import {formatLatency, renderTime, renderName, formatNumber, renderText} from "./text.js";
 
 const REFRESH_MILLIS = 5_000;
 const MAX_SLOW_REQUESTS = 20;
 /** Small enough to keep the slow requests on screen too. */
 const MAX_HOT_KEYS = 8;
-const HOT = "Most requested keys";
-const SLOW = "Slowest requests";
+const HOT_KEYS_TITLE = "Most requested keys";
+const SLOW_REQUESTS_TITLE = "Slowest requests";
 
-/** @typedef {SlowDocument & {node: string}} Slow */
+/** @typedef {SlowDocument & {node: string}} SlowRequest */
 
 /** @type {import("./metrics.js").HotKey[]} */
-let keys = [];
-/** @type {Slow[]} */
-let slow = [];
+let hotKeys = [];
+/** @type {SlowRequest[]} */
+let slowRequests = [];
 /** Nodes whose requests are missing. @type {string[]} */
-let silent = [];
+let unresponsive = [];
 let loaded = false;
 
-/** @param {Slow} one */
-const slowRequestId = (one) => `${one.node} ${one.id}`;
+/** @param {SlowRequest} request */
+const slowRequestId = (request) => `${request.node} ${request.id}`;
 
 async function load() {
-  const nodes = members().map((member) => member.name);
+  const nodes = sortedMembers().map((member) => member.name);
   const [top, slowest] = await Promise.all([
-    queryNodes("v1/admin/top/keys", nodes, (answer) => answer.json()),
-    queryNodes(`v1/admin/slow?limit=${MAX_SLOW_REQUESTS}`, nodes, (answer) => answer.json()),
+    queryNodes("v1/admin/top/keys", nodes, (response) => response.json()),
+    queryNodes(`v1/admin/slow?limit=${MAX_SLOW_REQUESTS}`, nodes, (response) => response.json()),
   ]);
-  const found = Object.entries(slowest.answers)
-    .flatMap(([node, answer]) => answer.requests.map((/** @type {SlowDocument} */ one) => ({...one, node})))
+  const fetched = Object.entries(slowest.responses)
+    .flatMap(([node, response]) => response.requests.map((/** @type {SlowDocument} */ request) => ({...request, node})))
     .sort((a, b) => b.millis - a.millis)
     .slice(0, MAX_SLOW_REQUESTS);
-  keys = stableRows(HOT, keys, mergeHotKeys(Object.values(top.answers)).slice(0, MAX_HOT_KEYS), hotKeyId);
-  slow = stableRows(SLOW, slow, found, slowRequestId);
+  hotKeys = keepRowsWhileInUse(
+    HOT_KEYS_TITLE,
+    hotKeys,
+    mergeHotKeys(Object.values(top.responses)).slice(0, MAX_HOT_KEYS),
+    hotKeyId,
+  );
+  slowRequests = keepRowsWhileInUse(SLOW_REQUESTS_TITLE, slowRequests, fetched, slowRequestId);
   // A stalled shard may be missing even though its node responded.
-  const stalledShards = Object.entries(top.answers).flatMap(([node, {silentShards = []}]) =>
+  const stalledShards = Object.entries(top.responses).flatMap(([node, {silentShards = []}]) =>
     silentShards.length > 0 ? `some shards of ${node}` : [],
   );
-  silent = [...new Set([...top.silent, ...slowest.silent, ...stalledShards])].sort();
+  unresponsive = [...new Set([...top.unresponsive, ...slowest.unresponsive, ...stalledShards])].sort();
   loaded = true;
 }
 
-/** @param {import("./metrics.js").HotKey} one */
-const hotKeyId = (one) => `${one.strong} ${one.path}`;
+/** @param {import("./metrics.js").HotKey} hotKey */
+const hotKeyId = (hotKey) => `${hotKey.strong} ${hotKey.path}`;
 
 /**
  * @param {string} path the percent-encoded bucket, key and sort key; a collection's path ends in a slash
  * @param {boolean} strong
  */
-const link = (path, strong) =>
+const keyLink = (path, strong) =>
   h(
     "a",
     {href: `#/${strong ? "strong" : "keys"}/${path}`},
     path
       .split("/")
       .filter(Boolean)
-      .map((part, i) => [i > 0 && " / ", name(part)]),
+      .map((part, i) => [i > 0 && " / ", renderName(part)]),
     strong && " (strong)",
   );
 
 /**
  * Renders the time that a request spent in each phase and on each replica.
- * @param {Slow} one
+ * @param {SlowRequest} value
  */
 function timingBreakdown({id, trace, phases, replicas}) {
   /** @type {[string, number | undefined][]} */
@@ -79,7 +94,7 @@ function timingBreakdown({id, trace, phases, replicas}) {
     "ul",
     {class: "parts"},
     steps.map(
-      ([what, millis]) => millis !== undefined && h("li", {key: what}, `${what}: ${formatLatency(millis / 1000)}`),
+      ([phase, millis]) => millis !== undefined && h("li", {key: phase}, `${phase}: ${formatLatency(millis / 1000)}`),
     ),
     replicas.map((replica, i) =>
       h(
@@ -96,58 +111,62 @@ function timingBreakdown({id, trace, phases, replicas}) {
   );
 }
 
-/** @param {Slow} one */
-function row(one) {
-  const {phase, node, millis} = one.longest;
-  const path = encodedPathOf(one) + (one.operation === "range" ? "/" : "");
+/** @param {SlowRequest} request */
+function tableRow(request) {
+  const {phase, node, millis} = request.longest;
+  const path = encodedPathOf(request) + (request.operation === "range" ? "/" : "");
   return {
-    key: slowRequestId(one),
+    key: slowRequestId(request),
     cells: [
-      h("b", null, formatLatency(one.millis / 1000)),
-      one.operation,
-      link(path, one.strong === true),
+      h("b", null, formatLatency(request.millis / 1000)),
+      request.operation,
+      keyLink(path, request.strong === true),
       h(
         "details",
         null,
         h("summary", null, `${phase}${node ? ` at ${node}` : ""}, ${formatLatency(millis / 1000)}`),
-        timingBreakdown(one),
+        timingBreakdown(request),
       ),
-      nodeName(one.node),
-      h("bdi", {class: "loose"}, escaped(one.who)),
-      moment(one.at),
+      nodeLink(request.node),
+      h("bdi", {class: "loose"}, renderText(request.who)),
+      renderTime(request.at),
     ],
   };
 }
 
-export function requests() {
-  visit("requests", load, REFRESH_MILLIS);
+export function requestsPage() {
+  loadOnVisit("requests", load, REFRESH_MILLIS);
   return [
-    head("Requests"),
-    silent.length > 0 &&
-      h("p", {class: "remark"}, `${silent.join(", ")} did not respond, so some requests are missing.`),
+    pageHeader("Requests"),
+    unresponsive.length > 0 &&
+      h("p", {class: "remark"}, `${unresponsive.join(", ")} did not respond, so some requests are missing.`),
     section(
       "Most requested in the last minute",
-      keys.length > 0
+      hotKeys.length > 0
         ? table(
-            HOT,
+            HOT_KEYS_TITLE,
             ["Key", ".Share of requests", ".Requests", ".Writes"],
-            keys.map((one) => ({
-              key: hotKeyId(one),
+            hotKeys.map((hotKey) => ({
+              key: hotKeyId(hotKey),
               cells: [
-                link(one.path, one.strong),
-                h("b", null, `${number(one.share * 100, 1)} %`),
-                `${number(one.perSecond, 2)}/s`,
-                `${number(one.writes, 2)}/s`,
+                keyLink(hotKey.path, hotKey.strong),
+                h("b", null, `${formatNumber(hotKey.share * 100, 1)} %`),
+                `${formatNumber(hotKey.perSecond, 2)}/s`,
+                `${formatNumber(hotKey.writes, 2)}/s`,
               ],
             })),
           )
-        : empty(loaded ? "No recent requests." : "Loading…"),
+        : emptyNote(loaded ? "No recent requests." : "Loading…"),
     ),
     section(
       "Slowest in the last hour",
-      slow.length > 0
-        ? table(SLOW, [".Duration", "Operation", "Key", "Longest phase", "Node", "Caller", "Time"], slow.map(row))
-        : empty(loaded ? "No slow requests were recorded." : "Loading…"),
+      slowRequests.length > 0
+        ? table(
+            SLOW_REQUESTS_TITLE,
+            [".Duration", "Operation", "Key", "Longest phase", "Node", "Caller", "Time"],
+            slowRequests.map(tableRow),
+          )
+        : emptyNote(loaded ? "No slow requests were recorded." : "Loading…"),
     ),
   ];
 }

@@ -1,5 +1,5 @@
 /** Turns the lines of a change feed into the rows of the Feed page. No I/O. */
-import {nameIn} from "./text.js";
+import {encodedNameOf} from "./text.js";
 
 /** These limits bound the memory of a page that stays open. */
 export const MAX_ROWS = 200;
@@ -18,14 +18,14 @@ const MAX_CHARACTERS = 160;
  */
 
 /**
- * @typedef {object} Log
+ * @typedef {object} FeedLog
  * @property {Row[]} rows the events before `position`, newest first
  * @property {Row[]} page the events after it, oldest first. A new connection sends them again.
  * @property {number} received the number of events so far, including repeats
  * @property {CursorDocument | null} position
  */
 
-/** @returns {Log} */
+/** @returns {FeedLog} */
 export const emptyLog = () => ({rows: [], page: [], received: 0, position: null});
 
 /**
@@ -58,20 +58,20 @@ function truncate(text) {
 /** @param {Record<string, any>[]} siblings @param {string} line */
 function previews(siblings, line) {
   const inline = inlineValues(line);
-  return siblings.slice(0, MAX_SIBLINGS).map((one) => {
-    const text = "value" in one ? inline.shift() : one.text;
-    return {text: text === undefined ? null : truncate(text), size: one.size};
+  return siblings.slice(0, MAX_SIBLINGS).map((sibling) => {
+    const text = "value" in sibling ? inline.shift() : sibling.text;
+    return {text: text === undefined ? null : truncate(text), size: sibling.size};
   });
 }
 
 /**
  * Applies one line, and ignores types that it does not know.
- * @param {Log} log
+ * @param {FeedLog} log
  * @param {string} line
  * @param {number} at
  * @returns {Record<string, any> | null} the problem, if the line is an error
  */
-export function apply(log, line, at) {
+export function applyFeedLine(log, line, at) {
   const event = JSON.parse(line);
   if (event.type === "cursor") {
     log.rows = [...log.page.reverse(), ...log.rows].slice(0, MAX_ROWS);
@@ -79,7 +79,7 @@ export function apply(log, line, at) {
     log.position = event;
   } else if (event.type === "value" || event.type === "deleted") {
     const {siblings = [], reason = ""} = event;
-    const names = {key: nameIn(event, "key"), sort: nameIn(event, "sort")};
+    const names = {key: encodedNameOf(event, "key"), sort: encodedNameOf(event, "sort")};
     const values = previews(siblings, line);
     log.page.push({id: String(++log.received), at, ...names, reason, siblings: siblings.length, values});
     log.page.splice(0, log.page.length - MAX_ROWS);

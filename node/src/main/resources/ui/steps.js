@@ -1,5 +1,5 @@
 /** Runs a count or a clear, which a node performs one step per request. No I/O of its own. */
-import {bytes, count} from "./text.js";
+import {formatBytes, formatCount} from "./text.js";
 
 /**
  * The sums of the steps so far.
@@ -39,7 +39,7 @@ export async function runSteps(totals, step, onStep) {
  * @param {boolean} collection
  */
 export const describeCount = (totals, collection) =>
-  `${collection ? "" : `${count(totals.keys, "key")} and `}${count(totals.items, "item")}, about ${bytes(totals.bytes)}`;
+  `${collection ? "" : `${formatCount(totals.keys, "key")} and `}${formatCount(totals.items, "item")}, about ${formatBytes(totals.bytes)}`;
 
 /**
  * Describes the result of a clear.
@@ -48,4 +48,4 @@ export const describeCount = (totals, collection) =>
  */
 export const describeClear = (totals, collection) =>
   (totals.unconfirmed > 0 ? "at least " : "") +
-  (collection ? count(totals.deleted, "item") : count(totals.deleted, "key or item", "keys and items"));
+  (collection ? formatCount(totals.deleted, "item") : formatCount(totals.deleted, "key or item", "keys and items"));

@@ -1,23 +1,23 @@
 /** Data access for keys, items and strong keys: loads lists, and reads, writes and patches one value. No rendering. */
-import {query, valuePath} from "./address.js";
-import {LONG_TIMEOUT_MILLIS, ApiError, json, send} from "./api.js";
+import {queryString, valuePath} from "./address.js";
+import {LONG_TIMEOUT_MILLIS, RequestError, fetchJson, send} from "./api.js";
 import {bytesToStore, deadlineOf, draftOf, jsonError, ttlQuery} from "./edit.js";
 import {mergePatch} from "./patch.js";
-import {may, redraw} from "./state.js";
-import {count, nameIn} from "./text.js";
-import {differing, firstDifference, readable} from "./value.js";
+import {hasPermission, redraw} from "./state.js";
+import {formatCount, encodedNameOf} from "./text.js";
+import {differingLines, firstDifference, displayText} from "./value.js";
 
-const PAGE = 100;
+const PAGE_SIZE = 100;
 /** Longer values are not compared line by line. */
 const MAX_COMPARED_CHARACTERS = 4 << 20;
-const SIBLINGS = "application/vnd.gramme.siblings+json";
-const MERGE_PATCH = "application/merge-patch+json";
-const OPERATIONS = "application/vnd.gramme.patch+json";
-const LOCK = "application/vnd.gramme.lock";
+const SIBLINGS_TYPE = "application/vnd.gramme.siblings+json";
+const MERGE_PATCH_TYPE = "application/merge-patch+json";
+const OPERATIONS_PATCH_TYPE = "application/vnd.gramme.patch+json";
+const LOCK_TYPE = "application/vnd.gramme.lock";
 
 /**
  * A value's metadata.
- * @typedef {object} Metadata
+ * @typedef {object} ValueMetadata
  * @property {string} type
  * @property {Record<string, string>} meta
  * @property {string} [expires] the expiry time
@@ -32,11 +32,11 @@ const LOCK = "application/vnd.gramme.lock";
  * @property {Uint8Array} bytes
  * @property {string | null} text the formatted text; null if the value is binary
  * @property {Draft | null} draft null if the value cannot be edited
- * @property {boolean} whole whether to show it untruncated
+ * @property {boolean} expanded whether to show it untruncated
  */
 
 /** @typedef {import("./edit.js").Draft} Draft */
-/** @typedef {Metadata & SiblingContent} Sibling */
+/** @typedef {ValueMetadata & SiblingContent} Sibling */
 
 /** @typedef {{contentType?: string, size: number, lastModified: string}} Summary */
 
@@ -55,7 +55,7 @@ const LOCK = "application/vnd.gramme.lock";
  * The data that has been loaded for an address.
  * @typedef {object} ViewState
  * @property {string} path
- * @property {string} place the status key of this lookup; unique, so a slow response cannot affect the next lookup
+ * @property {string} statusKey the status key of this lookup; unique, so a slow response cannot affect the next lookup
  * @property {Entry[]} entries the keys or items loaded so far
  * @property {string} cursor
  * @property {boolean} hasItems whether a plain key shares its name with a collection
@@ -63,21 +63,21 @@ const LOCK = "application/vnd.gramme.lock";
  * @property {string} operation the one selected in the patch form
  * @property {{body: string, id: string, sent: number} | null} unconfirmed the form's last patch, until it has succeeded
  * @property {Sibling[]} siblings
- * @property {{lines: Set<string>, place: number}} difference how the siblings differ
+ * @property {{lines: Set<string>, offset: number}} difference how the siblings differ
  * @property {string} context
  * @property {{etag: string, version: string} | null} current of a strong key that exists
  * @property {LockDocument | null} lock if the strong key is a held lock
  * @property {ExplainDocument | null} replicas
  * @property {Draft | null} draft the value being edited
- * @property {string} warned the type and text of the invalid JSON that the user was last warned about
- * @property {Metadata} metadata the draft's metadata
+ * @property {string} warnedJson the type and text of the invalid JSON that the user was last warned about
+ * @property {ValueMetadata} metadata the draft's metadata
  * @property {boolean} loaded
  */
 
 /** @returns {ViewState} */
 export const emptyViewState = () => ({
   path: "",
-  place: "",
+  statusKey: "",
   entries: [],
   cursor: "",
   hasItems: false,
@@ -85,13 +85,13 @@ export const emptyViewState = () => ({
   operation: "inc",
   unconfirmed: null,
   siblings: [],
-  difference: {lines: new Set(), place: 0},
+  difference: {lines: new Set(), offset: 0},
   context: "",
   current: null,
   lock: null,
   replicas: null,
   draft: null,
-  warned: "",
+  warnedJson: "",
   metadata: {type: "", meta: {}},
   loaded: false,
 });
@@ -99,44 +99,46 @@ export const emptyViewState = () => ({
 /**
  * Requests one page of a bucket's list or of a collection.
  * @param {KeyView} view
- * @returns {Promise<{found: any[], next?: string}>}
+ * @returns {Promise<{entries: any[], next?: string}>}
  */
-async function page({bucket, key, collection, prefix, reverse, plain, cursor, strong, locks}) {
+async function fetchPage({bucket, key, collection, prefix, reverse, plain, cursor, strong, locks}) {
   if (strong) {
-    const listed = await json(`v1/${locks ? "locks" : "strong"}/${bucket}${query({limit: PAGE, prefix, cursor})}`);
-    return locks ? {found: listed.locks, next: listed.next} : {found: listed.keys, next: listed.cursor};
+    const listed = await fetchJson(
+      `v1/${locks ? "locks" : "strong"}/${bucket}${queryString({limit: PAGE_SIZE, prefix, cursor})}`,
+    );
+    return locks ? {entries: listed.locks, next: listed.next} : {entries: listed.keys, next: listed.cursor};
   }
   if (collection) {
-    const path = `v1/items/${bucket}/${key}${query({limit: PAGE, prefix, reverse, cursor})}`;
-    const {items, next} = await json(path, {timeoutMillis: LONG_TIMEOUT_MILLIS});
-    return {found: items, next};
+    const path = `v1/items/${bucket}/${key}${queryString({limit: PAGE_SIZE, prefix, reverse, cursor})}`;
+    const {items, next} = await fetchJson(path, {timeoutMillis: LONG_TIMEOUT_MILLIS});
+    return {entries: items, next};
   }
-  const listed = await json(`v1/kv/${bucket}${query({limit: PAGE, prefix, items: !plain, cursor})}`);
-  return {found: listed.keys, next: listed.cursor};
+  const listed = await fetchJson(`v1/kv/${bucket}${queryString({limit: PAGE_SIZE, prefix, items: !plain, cursor})}`);
+  return {entries: listed.keys, next: listed.cursor};
 }
 
 /**
  * Loads the next hundred keys or items. A node limits its work per page, so this may take several requests.
  * @param {KeyView} view
  */
-export async function list(view) {
-  const until = view.entries.length + PAGE;
-  const late = Date.now() + 3_000;
+export async function loadEntries(view) {
+  const targetCount = view.entries.length + PAGE_SIZE;
+  const deadline = Date.now() + 3_000;
   do {
-    const {found, next} = await page(view);
-    for (const one of found) {
+    const {entries, next} = await fetchPage(view);
+    for (const entry of entries) {
       // Keep only the description of each value, because values may be megabytes.
-      const siblings = (one.siblings ?? []).map((/** @type {Summary} */ {contentType, size, lastModified}) => ({
+      const siblings = (entry.siblings ?? []).map((/** @type {Summary} */ {contentType, size, lastModified}) => ({
         contentType,
         size,
         lastModified,
       }));
-      const key = nameIn(one, view.locks ? "name" : "key");
-      view.entries.push({key, sort: nameIn(one, "sort"), siblings, lock: view.locks ? one : undefined});
+      const key = encodedNameOf(entry, view.locks ? "name" : "key");
+      view.entries.push({key, sort: encodedNameOf(entry, "sort"), siblings, lock: view.locks ? entry : undefined});
     }
     view.cursor = encodeURIComponent(next ?? "");
     redraw();
-  } while (view.cursor && view.entries.length < until && Date.now() < late);
+  } while (view.cursor && view.entries.length < targetCount && Date.now() < deadline);
   view.loaded = true;
 }
 
@@ -146,34 +148,34 @@ export async function list(view) {
  * @returns {Promise<boolean>}
  */
 const hasItems = ({bucket, key}) =>
-  json(`v1/items/${bucket}/${key}?limit=1&values=false`).then(
-    (found) => found.items.length > 0 || "next" in found,
+  fetchJson(`v1/items/${bucket}/${key}?limit=1&values=false`).then(
+    (page) => page.items.length > 0 || "next" in page,
     () => false,
   );
 
 /**
  * Fetches one sibling's raw bytes, because parsing its inline JSON would round large numbers.
  * @param {KeyView} view
- * @param {any} found
- * @param {number} place
+ * @param {any} summary
+ * @param {number} index
  * @returns {Promise<Sibling>}
  */
-async function sibling(view, found, place) {
+async function fetchSibling(view, summary, index) {
   // A document's tag changes with every patch, so a busy one is read again whole, with its context.
-  const raw = await send(valuePath(view) + (view.merges ? "" : `?sibling=${found.tag}`), {
+  const raw = await send(valuePath(view) + (view.merges ? "" : `?sibling=${summary.tag}`), {
     timeoutMillis: LONG_TIMEOUT_MILLIS,
   });
   view.context = (view.merges && raw.headers.get("Gramme-Context")) || view.context;
-  return fromResponse(raw, found, place);
+  return siblingFromResponse(raw, summary, index);
 }
 
 /**
  * @param {Response} raw a response with a raw value
- * @param {{tag: string, lastModified: string, contentType?: string, expires?: string}} found
- * @param {number} place
+ * @param {{tag: string, lastModified: string, contentType?: string, expires?: string}} summary
+ * @param {number} index
  * @returns {Promise<Sibling>}
  */
-async function fromResponse(raw, found, place) {
+async function siblingFromResponse(raw, summary, index) {
   const deadline = deadlineOf(raw.headers.get("Gramme-Ttl"), performance.now());
   /** @type {Record<string, string>} */
   const meta = {};
@@ -183,42 +185,44 @@ async function fromResponse(raw, found, place) {
     }
   });
   const bytes = new Uint8Array(await raw.arrayBuffer());
-  const type = found.contentType ?? "";
-  const text = readable(bytes, type);
+  const type = summary.contentType ?? "";
+  const text = displayText(bytes, type);
   return {
-    tag: found.tag,
-    letter: String.fromCodePoint(65 + (place % 26)) + (place < 26 ? "" : Math.floor(place / 26) + 1),
+    tag: summary.tag,
+    letter: String.fromCodePoint(65 + (index % 26)) + (index < 26 ? "" : Math.floor(index / 26) + 1),
     type,
-    at: found.lastModified,
-    expires: found.expires,
+    at: summary.lastModified,
+    expires: summary.expires,
     deadline,
     bytes,
     text,
     draft: draftOf(bytes, type),
     meta,
-    whole: false,
+    expanded: false,
   };
 }
 
 /** @param {Sibling[]} siblings */
-function difference(siblings) {
-  const texts = siblings.flatMap((one) => one.text ?? []);
+function compareSiblings(siblings) {
+  const texts = siblings.flatMap((sibling) => sibling.text ?? []);
   const characters = texts.reduce((sum, text) => sum + text.length, 0);
   const comparable = texts.length > 1 && texts.length === siblings.length && characters < MAX_COMPARED_CHARACTERS;
   return {
-    lines: comparable ? differing(texts) : new Set([]),
-    place: siblings.length > 1 ? firstDifference(siblings.map((one) => one.text ?? one.bytes)) : 0,
+    lines: comparable ? differingLines(texts) : new Set([]),
+    offset: siblings.length > 1 ? firstDifference(siblings.map((sibling) => sibling.text ?? sibling.bytes)) : 0,
   };
 }
 
 /** @param {KeyView} view @returns {Promise<ExplainDocument | null>} */
 async function explain({bucket, key, sort, strong}) {
-  return may("read") ? json(`v1/admin/explain/${bucket}/${key}${query({sort, strong})}`).catch(() => null) : null;
+  return hasPermission("read")
+    ? fetchJson(`v1/admin/explain/${bucket}/${key}${queryString({sort, strong})}`).catch(() => null)
+    : null;
 }
 
 /** @param {unknown} error */
 function nullIfAbsent(error) {
-  if (error instanceof ApiError && error.type === "key-not-found") {
+  if (error instanceof RequestError && error.type === "key-not-found") {
     return null;
   }
   throw error;
@@ -229,23 +233,23 @@ async function readStrong(view) {
   const raw = await send(valuePath(view), {timeoutMillis: LONG_TIMEOUT_MILLIS}).catch(nullIfAbsent);
   /** @param {string} name */
   const header = (name) => raw?.headers.get(name) ?? "";
-  const isLock = header("Content-Type") === LOCK;
+  const isLock = header("Content-Type") === LOCK_TYPE;
   const lock = isLock ? await send(`v1/locks/${view.bucket}/${view.key}`).catch(nullIfAbsent) : null;
   const ttl = header("Gramme-Ttl");
-  const found = {
+  const summary = {
     tag: header("Gramme-Version"),
     lastModified: new Date(header("Last-Modified") || 0).toISOString(),
     contentType: header("Content-Type"),
     expires: ttl ? new Date(Date.now() + Number.parseInt(ttl, 10)).toISOString() : undefined,
   };
-  view.siblings = raw && !isLock ? [await fromResponse(raw, found, 0)] : [];
+  view.siblings = raw && !isLock ? [await siblingFromResponse(raw, summary, 0)] : [];
   view.lock = (await lock?.json()) ?? null;
   const etag = (isLock ? lock : raw)?.headers.get("ETag");
-  view.current = etag ? {etag, version: found.tag} : null;
+  view.current = etag ? {etag, version: summary.tag} : null;
 }
 
 /** @param {KeyView} view */
-export async function read(view) {
+export async function readKey(view) {
   if (view.strong) {
     try {
       await readStrong(view);
@@ -258,22 +262,27 @@ export async function read(view) {
   }
   const replicas = explain(view);
   const items = view.sort === "" && hasItems(view);
-  view.merges ||= (await json(`v1/buckets/${view.bucket}`).catch(() => null))?.siblings === "merge";
+  view.merges ||= (await fetchJson(`v1/buckets/${view.bucket}`).catch(() => null))?.siblings === "merge";
   try {
-    const answer = await send(valuePath(view), {headers: {Accept: SIBLINGS}, timeoutMillis: LONG_TIMEOUT_MILLIS});
-    const found = await answer.json();
-    view.context = found.context;
+    const response = await send(valuePath(view), {
+      headers: {Accept: SIBLINGS_TYPE},
+      timeoutMillis: LONG_TIMEOUT_MILLIS,
+    });
+    const body = await response.json();
+    view.context = body.context;
     view.siblings = await Promise.all(
-      found.siblings.map((/** @type {any} */ one, /** @type {number} */ place) => sibling(view, one, place)),
+      body.siblings.map((/** @type {any} */ summary, /** @type {number} */ index) =>
+        fetchSibling(view, summary, index),
+      ),
     );
   } catch (error) {
-    if (!(error instanceof ApiError) || error.type !== "key-not-found") {
+    if (!(error instanceof RequestError) || error.type !== "key-not-found") {
       throw error;
     }
     view.siblings = [];
     view.context = error.context;
   }
-  view.difference = difference(view.siblings);
+  view.difference = compareSiblings(view.siblings);
   view.replicas = await replicas;
   view.hasItems = await items;
   view.loaded = true;
@@ -283,7 +292,7 @@ export async function read(view) {
  * Changes a strong key only if it still is as shown, and reads it again.
  * @param {KeyView} view
  * @param {string} path
- * @param {import("./api.js").Options} options
+ * @param {import("./api.js").RequestOptions} options
  */
 async function compareAndSet(view, path, options) {
   /** @type {Record<string, string>} */
@@ -291,7 +300,7 @@ async function compareAndSet(view, path, options) {
   try {
     return await send(path, {...options, headers: {...options.headers, ...condition}});
   } catch (error) {
-    if (!(error instanceof ApiError) || error.type !== "precondition-failed") {
+    if (!(error instanceof RequestError) || error.type !== "precondition-failed") {
       throw error;
     }
     await readStrong(view);
@@ -308,16 +317,16 @@ async function compareAndSet(view, path, options) {
  * Sends a write. If it would overwrite increments that are not shown, the document is read again.
  * @param {KeyView} view
  * @param {string} path
- * @param {import("./api.js").Options} options
+ * @param {import("./api.js").RequestOptions} options
  */
-async function change(view, path, options) {
+async function sendWrite(view, path, options) {
   try {
     return await (view.strong ? compareAndSet(view, path, options) : send(path, options));
   } catch (error) {
-    if (!view.merges || !(error instanceof ApiError) || error.type !== "conflict") {
+    if (!view.merges || !(error instanceof RequestError) || error.type !== "conflict") {
       throw error;
     }
-    await read(view);
+    await readKey(view);
     throw new Error("Nothing was changed: another client changed a counter first. Review the document, shown above.", {
       cause: error,
     });
@@ -329,23 +338,23 @@ async function change(view, path, options) {
  * this write fail.
  * @param {KeyView} view
  * @param {Uint8Array} bytes
- * @param {Metadata} manner the metadata; its absolute expiry time is preserved
+ * @param {ValueMetadata} manner the metadata; its absolute expiry time is preserved
  * @param {string} [method] PATCH if the bytes are a patch
  */
-export async function write(view, bytes, {type, meta, deadline}, method = "PUT") {
+export async function writeValue(view, bytes, {type, meta, deadline}, method = "PUT") {
   const headers = {...meta, ...(type && {"Content-Type": type}), ...(view.context && {"Gramme-Context": view.context})};
   const path = valuePath(view) + ttlQuery(deadline, performance.now());
   const body = /** @type {BodyInit} */ (bytes);
-  const answer = await change(view, path, {method, headers, body, timeoutMillis: LONG_TIMEOUT_MILLIS});
-  const durable = Number.parseInt(answer.headers.get("Gramme-Durable") ?? "", 10);
+  const response = await sendWrite(view, path, {method, headers, body, timeoutMillis: LONG_TIMEOUT_MILLIS});
+  const durable = Number.parseInt(response.headers.get("Gramme-Durable") ?? "", 10);
   view.draft = null;
-  await read(view);
+  await readKey(view);
   redraw();
   if (view.strong) {
-    return `Stored as version ${answer.headers.get("Gramme-Version")}.`;
+    return `Stored as version ${response.headers.get("Gramme-Version")}.`;
   }
   const siblingNote = view.siblings.length > 1 ? " Another client wrote concurrently: review the siblings." : "";
-  return `Stored, durable on ${count(durable, "node")}.${siblingNote}`;
+  return `Stored, durable on ${formatCount(durable, "node")}.${siblingNote}`;
 }
 
 /**
@@ -361,8 +370,8 @@ export async function writeDocument(view, draft, text) {
     view.draft = null;
     return "Nothing was changed.";
   }
-  const metadata = {type: patch ? MERGE_PATCH : "application/json", meta: {}, deadline: view.metadata.deadline};
-  return write(view, new TextEncoder().encode(patch ?? text), metadata, patch ? "PATCH" : "PUT");
+  const metadata = {type: patch ? MERGE_PATCH_TYPE : "application/json", meta: {}, deadline: view.metadata.deadline};
+  return writeValue(view, new TextEncoder().encode(patch ?? text), metadata, patch ? "PATCH" : "PUT");
 }
 
 const RETRY_WINDOW_MILLIS = 50_000;
@@ -375,14 +384,14 @@ const RETRY_WINDOW_MILLIS = 50_000;
 export async function applyPatch(view, body) {
   const earlier = view.unconfirmed?.body === body ? view.unconfirmed : null;
   const patch = earlier ?? {body, id: crypto.getRandomValues(new Uint32Array(4)).join("-"), sent: Date.now()};
-  const late = Date.now() - patch.sent > RETRY_WINDOW_MILLIS;
-  const repeat = late ? "late" : String(earlier !== null);
-  const headers = {"Content-Type": OPERATIONS, "Idempotency-Key": patch.id, "Gramme-Repeat": repeat};
+  const isLate = Date.now() - patch.sent > RETRY_WINDOW_MILLIS;
+  const repeat = isLate ? "late" : String(earlier !== null);
+  const headers = {"Content-Type": OPERATIONS_PATCH_TYPE, "Idempotency-Key": patch.id, "Gramme-Repeat": repeat};
   // A late repeat is only ever confirmed, so the user's next attempt is a new patch.
-  view.unconfirmed = late ? null : patch;
+  view.unconfirmed = isLate ? null : patch;
   await send(valuePath(view), {method: "PATCH", headers, body});
   view.unconfirmed = null;
-  return read(view).then(
+  return readKey(view).then(
     () => "Applied.",
     () => "Applied, but the document could not be read afterwards.",
   );
@@ -398,23 +407,26 @@ export async function applyPatch(view, body) {
 export async function writeEdited(view, draft, text, type) {
   const bytes = bytesToStore(draft, text, type);
   const error = jsonError(text, type);
-  if (error !== null && view.warned !== `${type}\n${text}`) {
-    view.warned = `${type}\n${text}`;
+  if (error !== null && view.warnedJson !== `${type}\n${text}`) {
+    view.warnedJson = `${type}\n${text}`;
     throw new Error(
       `Not stored yet: this is not valid JSON (${error}). Correct it, or press Store again to store it as it is.`,
     );
   }
-  view.warned = "";
-  return write(view, bytes, {...view.metadata, type});
+  view.warnedJson = "";
+  return writeValue(view, bytes, {...view.metadata, type});
 }
 
 /**
  * Deletes all siblings shown, or the version of a strong key that is shown.
  * @param {KeyView} view
  */
-export async function remove(view) {
-  await change(view, valuePath(view), {method: "DELETE", headers: view.strong ? {} : {"Gramme-Context": view.context}});
-  await read(view);
+export async function deleteKey(view) {
+  await sendWrite(view, valuePath(view), {
+    method: "DELETE",
+    headers: view.strong ? {} : {"Gramme-Context": view.context},
+  });
+  await readKey(view);
 }
 
 /**
@@ -424,8 +436,8 @@ export async function remove(view) {
  */
 export async function breakLock(view, {token}) {
   try {
-    await send(`v1/locks/${view.bucket}/${view.key}${query({token})}`, {method: "DELETE"});
+    await send(`v1/locks/${view.bucket}/${view.key}${queryString({token})}`, {method: "DELETE"});
   } finally {
-    await read(view);
+    await readKey(view);
   }
 }

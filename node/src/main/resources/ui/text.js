@@ -18,14 +18,14 @@ function escapeCode(character) {
 /**
  * Renders text with invisible characters as escape codes, styled differently from the same characters typed literally.
  * @param {string} text
- * @param {boolean} [lines] whether to keep line breaks and tabs
+ * @param {boolean} [multiline] whether to keep line breaks and tabs
  * @returns {preact.ComponentChildren[]}
  */
-export function escaped(text, lines = false) {
+export function renderText(text, multiline = false) {
   /** @type {preact.ComponentChildren[]} */
   const parts = [];
   let end = 0;
-  for (const match of text.matchAll(lines ? INVISIBLE_IN_MULTILINE : INVISIBLE)) {
+  for (const match of text.matchAll(multiline ? INVISIBLE_IN_MULTILINE : INVISIBLE)) {
     parts.push(text.slice(end, match.index));
     parts.push(h("span", {class: "code"}, Array.from(match[0], escapeCode).join("")));
     end = match.index + match[0].length;
@@ -38,7 +38,7 @@ export function escaped(text, lines = false) {
  * @param {Uint8Array} bytes
  * @returns {string | null} null if the bytes are not valid UTF-8
  */
-export function decoded(bytes) {
+export function decodeUtf8(bytes) {
   try {
     return new TextDecoder("utf-8", {fatal: true, ignoreBOM: true}).decode(bytes);
   } catch {
@@ -49,18 +49,18 @@ export function decoded(bytes) {
 /**
  * Renders bytes as text if they are UTF-8; otherwise ASCII is kept and the rest is escaped.
  * @param {Uint8Array} bytes
- * @param {boolean} [lines]
+ * @param {boolean} [multiline]
  * @returns {preact.ComponentChildren[]}
  */
-export function escapedBytes(bytes, lines = false) {
-  const text = decoded(bytes);
+export function renderBytes(bytes, multiline = false) {
+  const text = decodeUtf8(bytes);
   if (text !== null) {
-    return escaped(text, lines);
+    return renderText(text, multiline);
   }
-  // One character per byte. Non-ASCII bytes are mapped to the private use area, so that escaped() escapes them.
-  return escaped(
+  // One character per byte. Non-ASCII bytes are mapped to the private use area, so that renderText() escapes them.
+  return renderText(
     Array.from(bytes, (byte) => String.fromCharCode(byte < 128 ? byte : 0xe000 + byte)).join(""),
-    lines,
+    multiline,
   ).map((part) =>
     typeof part === "object" && part !== null && "props" in part
       ? h("span", {class: "code"}, String(part.props.children).replace(/\\u\{e0(..)\}/gu, "\\x$1"))
@@ -73,19 +73,21 @@ export function escapedBytes(bytes, lines = false) {
  * @param {Uint8Array | string} name
  * @returns {string}
  */
-export function segment(name) {
+export function percentEncode(name) {
   const bytes = typeof name === "string" ? new TextEncoder().encode(name) : name;
   return Array.from(bytes, (byte) => {
-    const letter = String.fromCharCode(byte);
-    return /[\w.~-]/u.test(letter) && byte < 128 ? letter : `%${byte.toString(16).toUpperCase().padStart(2, "0")}`;
+    const character = String.fromCharCode(byte);
+    return /[\w.~-]/u.test(character) && byte < 128
+      ? character
+      : `%${byte.toString(16).toUpperCase().padStart(2, "0")}`;
   }).join("");
 }
 
 /**
- * @param {string} path a name encoded by {@link segment}
+ * @param {string} path a name encoded by {@link percentEncode}
  * @returns {Uint8Array}
  */
-export function bytesOf(path) {
+export function percentDecode(path) {
   const parts = path.match(/%[0-9a-f]{2}|[^]/giu) ?? [];
   return Uint8Array.from(parts, (part) =>
     part.length === 3 ? Number.parseInt(part.slice(1), 16) : part.charCodeAt(0),
@@ -97,26 +99,26 @@ export function bytesOf(path) {
  * @returns {Uint8Array}
  */
 export function decodeBase64(base64) {
-  return Uint8Array.from(atob(base64), (letter) => letter.charCodeAt(0));
+  return Uint8Array.from(atob(base64), (character) => character.charCodeAt(0));
 }
 
 /**
  * Reads a bucket, key, sort key or lock name from a document, which has it as text or, if it is binary, as Base64.
  * @param {Record<string, any>} document
- * @param {"bucket" | "key" | "sort" | "name"} what
- * @returns {string} the name encoded by {@link segment}; empty if it is absent
+ * @param {"bucket" | "key" | "sort" | "name"} field
+ * @returns {string} the name encoded by {@link percentEncode}; empty if it is absent
  */
-export function nameIn(document, what) {
-  const text = document[what];
-  return segment(typeof text === "string" ? text : decodeBase64(document[`${what}Base64`] ?? ""));
+export function encodedNameOf(document, field) {
+  const text = document[field];
+  return percentEncode(typeof text === "string" ? text : decodeBase64(document[`${field}Base64`] ?? ""));
 }
 
 /**
  * Renders a name, isolated from the direction of the surrounding text.
- * @param {string} path a name encoded by {@link segment}
+ * @param {string} path a name encoded by {@link percentEncode}
  */
-export function name(path) {
-  return h("bdi", {class: "name"}, escapedBytes(bytesOf(path)));
+export function renderName(path) {
+  return h("bdi", {class: "name"}, renderBytes(percentDecode(path)));
 }
 
 /**
@@ -124,7 +126,7 @@ export function name(path) {
  * @param {number} [digits] the decimal places for values below 100
  * @returns {string}
  */
-export function number(value, digits = 0) {
+export function formatNumber(value, digits = 0) {
   return value.toLocaleString("en", {maximumFractionDigits: Math.abs(value) >= 100 ? 0 : digits});
 }
 
@@ -132,9 +134,9 @@ export function number(value, digits = 0) {
  * @param {number} value
  * @returns {string}
  */
-export function bytes(value) {
+export function formatBytes(value) {
   const power = value < 1 ? 0 : Math.min(UNITS.length - 1, Math.floor(Math.log2(value) / 10));
-  return `${number(value / 1024 ** power, power === 0 ? 0 : 1)} ${UNITS[power]}`;
+  return `${formatNumber(value / 1024 ** power, power === 0 ? 0 : 1)} ${UNITS[power]}`;
 }
 
 /**
@@ -143,7 +145,7 @@ export function bytes(value) {
  * @returns {string}
  */
 export function formatLatency(seconds) {
-  return seconds >= 1 ? `${number(seconds, 2)} s` : `${number(seconds * 1000, seconds < 0.01 ? 1 : 0)} ms`;
+  return seconds >= 1 ? `${formatNumber(seconds, 2)} s` : `${formatNumber(seconds * 1000, seconds < 0.01 ? 1 : 0)} ms`;
 }
 
 /**
@@ -151,7 +153,7 @@ export function formatLatency(seconds) {
  * @param {number} seconds
  * @returns {string}
  */
-export function span(seconds) {
+export function formatDuration(seconds) {
   const minutes = Math.floor(seconds / 60);
   const hours = Math.floor(minutes / 60);
   const days = Math.floor(hours / 24);
@@ -168,7 +170,7 @@ export function span(seconds) {
  * @param {number} millis
  * @returns {string}
  */
-export function clock(millis) {
+export function formatTime(millis) {
   return new Date(millis).toLocaleTimeString("en-GB");
 }
 
@@ -176,21 +178,25 @@ export function clock(millis) {
  * Renders a time to the second in the local time zone, with the date unless it is today.
  * @param {string} iso
  */
-export function moment(iso) {
+export function renderTime(iso) {
   const at = new Date(iso);
   const today = at.toDateString() === new Date().toDateString();
   const day = at.toLocaleDateString("en-GB", {weekday: "short", day: "numeric", month: "short"});
-  return h("time", {dateTime: iso, title: iso}, today ? clock(at.getTime()) : `${day}, ${clock(at.getTime())}`);
+  return h(
+    "time",
+    {dateTime: iso, title: iso},
+    today ? formatTime(at.getTime()) : `${day}, ${formatTime(at.getTime())}`,
+  );
 }
 
 /**
  * @param {number} count
- * @param {string} one
- * @param {string} [many]
+ * @param {string} singular
+ * @param {string} [plural]
  * @returns {string}
  */
-export function count(count, one, many = `${one}s`) {
-  return `${number(count)} ${count === 1 ? one : many}`;
+export function formatCount(count, singular, plural = `${singular}s`) {
+  return `${formatNumber(count)} ${count === 1 ? singular : plural}`;
 }
 
 /**
@@ -198,14 +204,18 @@ export function count(count, one, many = `${one}s`) {
  * @param {string[]} names
  * @returns {string[]}
  */
-export function shortNames(names) {
+export function shortenNodeNames(names) {
   const hosts = names.map((name) => name.split(".")[0]);
   const [first, ...others] = hosts;
-  let same = 0;
-  while (others.length > 0 && same < first.length && others.every((host) => host[same] === first[same])) {
-    same++;
+  let prefixLength = 0;
+  while (
+    others.length > 0 &&
+    prefixLength < first.length &&
+    others.every((host) => host[prefixLength] === first[prefixLength])
+  ) {
+    prefixLength++;
   }
   // Never split a number: n1 and n12 must not become "" and "2".
-  const cut = first.slice(0, same).replace(/\d+$/u, "").length;
+  const cut = first.slice(0, prefixLength).replace(/\d+$/u, "").length;
   return hosts.map((host) => (host.length <= 4 ? host : host.slice(cut, cut + 4)));
 }

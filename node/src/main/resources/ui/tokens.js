@@ -1,53 +1,53 @@
 /** The page for listing, creating and revoking access tokens. */
-import {queryNodes, json, keepToken} from "./api.js";
+import {queryNodes, fetchJson, storeToken} from "./api.js";
 import {h} from "./lib/preact.module.js";
 import {
-  autofocus,
+  focusFirstField,
   button,
   copyButton,
-  empty,
+  emptyNote,
   field,
   form,
-  head,
-  members,
+  pageHeader,
+  sortedMembers,
   filterList,
-  outcome,
+  actionStatus,
   confirmButton,
   section,
   table,
-  visit,
+  loadOnVisit,
 } from "./parts.js";
-import {change, here, may, redraw, shared} from "./state.js";
-import {moment} from "./text.js";
+import {updateState, localNodeName, hasPermission, redraw, appState} from "./state.js";
+import {renderTime} from "./text.js";
 
 /** @type {TokenDocument[]} */
-let tokenList = [];
+let tokenDocuments = [];
 /** The newly created token, which is shown only once. @type {{name: string, token: string, notes?: string[]} | null} */
-let created = null;
+let createdToken = null;
 
 /** The nodes that did not report token usage. @type {string[]} */
-let silent = [];
+let unresponsive = [];
 
 /** Loads the tokens. Each node tracks last use separately, so the latest time of all nodes is shown. */
 async function load() {
   /** @type {TokenDocument[]} */
-  const all = (await json("v1/admin/tokens")).tokens;
-  const others = members().flatMap((member) => (member.name === here() ? [] : member.name));
-  const seen = await queryNodes("v1/admin/tokens", others, (answer) => answer.json());
-  const uses = Object.values(seen.answers).flatMap((answer) => answer.tokens);
-  tokenList = all.map((token) => ({
+  const all = (await fetchJson("v1/admin/tokens")).tokens;
+  const others = sortedMembers().flatMap((member) => (member.name === localNodeName() ? [] : member.name));
+  const peerResults = await queryNodes("v1/admin/tokens", others, (response) => response.json());
+  const peerTokens = Object.values(peerResults.responses).flatMap((response) => response.tokens);
+  tokenDocuments = all.map((token) => ({
     ...token,
-    lastUsed: [token, ...uses.filter((/** @type {TokenDocument} */ one) => one.name === token.name)]
-      .flatMap((one) => one.lastUsed ?? [])
+    lastUsed: [token, ...peerTokens.filter((/** @type {TokenDocument} */ copy) => copy.name === token.name)]
+      .flatMap((copy) => copy.lastUsed ?? [])
       .sort()
       .at(-1),
   }));
-  silent = seen.silent;
+  unresponsive = peerResults.unresponsive;
 }
 
 /** @param {Record<string, string>} fields @param {HTMLFormElement} target */
 async function create(fields, target) {
-  const allow = ["read", "write", "admin"].filter((what) => fields[what]);
+  const allow = ["read", "write", "admin"].filter((permission) => fields[permission]);
   const buckets = fields.buckets.split(/[\s,]+/u).filter(Boolean);
   const body = {
     name: fields.name,
@@ -56,24 +56,24 @@ async function create(fields, target) {
     ...(fields.expires && {expires: fields.expires}),
     ...(fields.requests && {requests: fields.requests}),
   };
-  created = await json("v1/admin/tokens", {method: "POST", body: body, timeoutMillis: 30_000});
+  createdToken = await fetchJson("v1/admin/tokens", {method: "POST", body: body, timeoutMillis: 30_000});
   target.reset();
-  if (shared.who?.open) {
+  if (appState.identity?.open) {
     // The cluster now requires a token, so this page needs one too.
-    keepToken(created?.token ?? "");
-    change({who: await json("v1/whoami"), signIn: null});
+    storeToken(createdToken?.token ?? "");
+    updateState({identity: await fetchJson("v1/whoami"), signIn: null});
   }
   await load();
 }
 
-function createdCard() {
-  if (!created) {
+function createdTokenCard() {
+  if (!createdToken) {
     return null;
   }
-  const {name, token, notes = []} = created;
+  const {name, token, notes = []} = createdToken;
   return h(
     "div",
-    {class: "card made", role: "status", ref: autofocus},
+    {class: "card made", role: "status", ref: focusFirstField},
     h("p", null, h("b", null, `The token ${name} is shown only once. `), "Nodes keep only its hash, so save it now."),
     h("pre", {class: "value", tabIndex: 0}, token),
     notes.map((note) => h("p", {key: note}, note)),
@@ -82,7 +82,7 @@ function createdCard() {
       {class: "buttons"},
       copyButton(token),
       button("I have saved it", () => {
-        created = null;
+        createdToken = null;
         redraw();
       }),
     ),
@@ -90,7 +90,7 @@ function createdCard() {
 }
 
 /** @param {TokenDocument} token */
-function row(token) {
+function tableRow(token) {
   return {
     key: `${token.name} ${token.from}`,
     cells: [
@@ -98,12 +98,12 @@ function row(token) {
       token.allow.join(", "),
       token.buckets?.join(", ") || "all",
       token.state + (token.from === "configuration" ? ", from the configuration" : ""),
-      token.expires ? moment(token.expires) : "never",
-      token.lastUsed ? moment(token.lastUsed) : h("span", {class: "quiet"}, "not since the nodes started"),
+      token.expires ? renderTime(token.expires) : "never",
+      token.lastUsed ? renderTime(token.lastUsed) : h("span", {class: "quiet"}, "not since the nodes started"),
       token.from === "cluster" &&
-        may("admin") &&
+        hasPermission("admin") &&
         confirmButton("Revoke", `Reject all clients that use ${token.name}?`, "tokens", async () => {
-          await json(`v1/admin/tokens/${encodeURIComponent(token.name)}`, {
+          await fetchJson(`v1/admin/tokens/${encodeURIComponent(token.name)}`, {
             method: "DELETE",
             timeoutMillis: 30_000,
           });
@@ -114,28 +114,38 @@ function row(token) {
   };
 }
 
-/** @param {string} what @param {string} about */
-const permissionCheckbox = (what, about) =>
-  h("label", {class: "check"}, h("input", {type: "checkbox", name: what}), h("b", null, what), ` ${about}`);
+/** @param {string} permission @param {string} description */
+const permissionCheckbox = (permission, description) =>
+  h(
+    "label",
+    {class: "check"},
+    h("input", {type: "checkbox", name: permission}),
+    h("b", null, permission),
+    ` ${description}`,
+  );
 
-export function tokens() {
-  visit("tokens", load);
-  const {shown, control} = filterList("tokens", tokenList, (token) => token.name);
+export function tokensPage() {
+  loadOnVisit("tokens", load);
+  const {visible, control} = filterList("tokens", tokenDocuments, (token) => token.name);
   return [
-    head(
+    pageHeader(
       "Tokens",
-      shared.who?.open
+      appState.identity?.open
         ? "There are no tokens, so any client has full access. The first token turns authentication on, so create it for yourself, with admin permission."
         : undefined,
     ),
-    createdCard(),
-    outcome("tokens"),
-    silent.length > 0 &&
-      h("p", {class: "remark"}, `${silent.join(", ")} did not respond, so the last-used times may be incomplete.`),
+    createdTokenCard(),
+    actionStatus("tokens"),
+    unresponsive.length > 0 &&
+      h(
+        "p",
+        {class: "remark"},
+        `${unresponsive.join(", ")} did not respond, so the last-used times may be incomplete.`,
+      ),
     control,
-    tokenList.length > 0 &&
-      table("Tokens", ["Name", "Permissions", "Buckets", "State", "Expires", "Last used", ""], shown.map(row)),
-    may("admin")
+    tokenDocuments.length > 0 &&
+      table("Tokens", ["Name", "Permissions", "Buckets", "State", "Expires", "Last used", ""], visible.map(tableRow)),
+    hasPermission("admin")
       ? section(
           "Create a token",
           form(
@@ -159,9 +169,9 @@ export function tokens() {
               permissionCheckbox("admin", "change settings, the ring and tokens"),
             ),
             h("button", {class: "main"}, "Create"),
-            outcome("token"),
+            actionStatus("token"),
           ),
         )
-      : empty("Creating tokens requires admin permission."),
+      : emptyNote("Creating tokens requires admin permission."),
   ];
 }

@@ -1,7 +1,7 @@
 /** Formats stored values for reading and comparing. */
 import {h} from "./lib/preact.module.js";
 import {charsetOf, decode} from "./charset.js";
-import {decoded, number, escaped, escapedBytes} from "./text.js";
+import {decodeUtf8, formatNumber, renderText, renderBytes} from "./text.js";
 
 /** Longer values are truncated until the user expands them, because rendering megabytes is slow. */
 const PREVIEW_LENGTH = 8_192;
@@ -11,7 +11,7 @@ const PREVIEW_LENGTH = 8_192;
  * @param {string} text
  * @returns {string}
  */
-export function indented(text) {
+export function indentJson(text) {
   let depth = 0;
   const line = () => `\n${"  ".repeat(Math.max(0, depth))}`;
   return text.replace(/"(?:[^"\\]|\\.)*"|\s+|\{\s*\}|\[\s*\]|[{}[\],:]/gsu, (part) => {
@@ -39,14 +39,14 @@ export const isJson = (type) => /^[^;]*[/+]json\s*(;|$)/iu.test(type);
  * @param {string} type
  * @returns {string | null} null if the value is binary
  */
-export function readable(bytes, type) {
-  const text = decode(bytes, charsetOf(type, bytes)) ?? decoded(bytes);
+export function displayText(bytes, type) {
+  const text = decode(bytes, charsetOf(type, bytes)) ?? decodeUtf8(bytes);
   if (text === null || !isJson(type)) {
     return text;
   }
   try {
     JSON.parse(text);
-    return indented(text.trim());
+    return indentJson(text.trim());
   } catch {
     return text;
   }
@@ -60,13 +60,15 @@ const normalizeLine = (line) => line.trim().replace(/,$/u, "");
  * @param {string[]} texts
  * @returns {Set<string>}
  */
-export function differing(texts) {
+export function differingLines(texts) {
   /** @type {Map<string, number>} */
-  const found = new Map();
+  const lineCounts = new Map();
   for (const text of texts) {
-    new Set(text.split("\n").map(normalizeLine)).forEach((line) => found.set(line, (found.get(line) ?? 0) + 1));
+    new Set(text.split("\n").map(normalizeLine)).forEach((line) =>
+      lineCounts.set(line, (lineCounts.get(line) ?? 0) + 1),
+    );
   }
-  return new Set([...found].filter(([line, times]) => line !== "" && times < texts.length).map(([line]) => line));
+  return new Set([...lineCounts].filter(([line, count]) => line !== "" && count < texts.length).map(([line]) => line));
 }
 
 /**
@@ -75,81 +77,81 @@ export function differing(texts) {
  * @returns {number} 0 for a single value or equal values
  */
 export function firstDifference([first, ...others]) {
-  let place = 0;
-  while (others.length > 0 && place < first.length && others.every((other) => other[place] === first[place])) {
-    place++;
+  let offset = 0;
+  while (others.length > 0 && offset < first.length && others.every((other) => other[offset] === first[offset])) {
+    offset++;
   }
-  return others.every((other) => other.length === place) ? 0 : place;
+  return others.every((other) => other.length === offset) ? 0 : offset;
 }
 
 /**
  * Returns the offset from which to show a value so that its first difference is visible: the start if that is near,
  * otherwise the start of the line or shortly before the difference.
  * @param {string | Uint8Array} content
- * @param {number} place
+ * @param {number} offset
  * @returns {number}
  */
-export function previewStart(content, place) {
-  if (place < PREVIEW_LENGTH / 2) {
+export function previewStart(content, offset) {
+  if (offset < PREVIEW_LENGTH / 2) {
     return 0;
   }
-  const line = typeof content === "string" ? content.lastIndexOf("\n", place) + 1 : 0;
-  return place - line < PREVIEW_LENGTH / 8 ? line : place - 64;
+  const line = typeof content === "string" ? content.lastIndexOf("\n", offset) + 1 : 0;
+  return offset - line < PREVIEW_LENGTH / 8 ? line : offset - 64;
 }
 
-/** Caches rendered values, which may be megabytes, because pages are redrawn constantly. @type {WeakMap<object, {whole: boolean, drawn: preact.VNode}>} */
+/** Caches rendered values, which may be megabytes, because pages are redrawn constantly. @type {WeakMap<object, {expanded: boolean, rendered: preact.VNode}>} */
 const renderCache = new WeakMap();
 
 /**
- * @param {{text: string | null, bytes: Uint8Array, whole: boolean}} one the value, its text from {@link readable}, and whether to show it untruncated
- * @param {{lines: Set<string>, place: number}} difference the lines to highlight and the position of the first difference
+ * @param {{text: string | null, bytes: Uint8Array, expanded: boolean}} value the value, its text from {@link displayText}, and whether to show it untruncated
+ * @param {{lines: Set<string>, offset: number}} difference the lines to highlight and the position of the first difference
  * @returns {preact.VNode}
  */
-export function value(one, difference) {
-  const known = renderCache.get(one);
-  if (known?.whole === one.whole) {
-    return known.drawn;
+export function renderValue(value, difference) {
+  const cached = renderCache.get(value);
+  if (cached?.expanded === value.expanded) {
+    return cached.rendered;
   }
-  const drawn = draw(one, difference);
-  renderCache.set(one, {whole: one.whole, drawn});
-  return drawn;
+  const rendered = renderUncached(value, difference);
+  renderCache.set(value, {expanded: value.expanded, rendered});
+  return rendered;
 }
 
-/** @type {typeof value} */
-function draw({text, bytes, whole}, {lines, place}) {
+/** @type {typeof renderValue} */
+function renderUncached({text, bytes, expanded}, {lines, offset}) {
   if (bytes.length === 0) {
     return h("p", {class: "value quiet"}, "empty");
   }
   const content = text ?? bytes;
-  const from = whole ? 0 : previewStart(content, place);
-  const to = whole ? content.length : Math.min(content.length, from + PREVIEW_LENGTH);
-  const shown = content.slice(from, to);
-  /** @param {number} count @param {string} what */
-  const left = (count, what) => count > 0 && h("span", {class: "left"}, `… ${number(count)} ${what} …`);
+  const from = expanded ? 0 : previewStart(content, offset);
+  const to = expanded ? content.length : Math.min(content.length, from + PREVIEW_LENGTH);
+  const visible = content.slice(from, to);
+  /** @param {number} count @param {string} label */
+  const omissionNote = (count, label) => count > 0 && h("span", {class: "left"}, `… ${formatNumber(count)} ${label} …`);
   const unit = text === null ? "bytes" : "characters";
   return h(
     "pre",
     {class: "value", dir: "auto", tabIndex: 0},
-    left(from, `identical ${unit}`),
-    typeof shown !== "string"
-      ? escapedBytes(shown, true)
-      : lines.size > 0 && shown.length <= 4 * PREVIEW_LENGTH
-        ? shown.split("\n").map((line, i) =>
+    omissionNote(from, `identical ${unit}`),
+    typeof visible !== "string"
+      ? renderBytes(visible, true)
+      : lines.size > 0 && visible.length <= 4 * PREVIEW_LENGTH
+        ? visible.split("\n").map((line, i) =>
             h(
               "span",
               // The first line may be truncated, and it contains the first difference.
               {key: i, class: lines.has(normalizeLine(line)) || (from > 0 && i === 0) ? "line differs" : "line"},
-              escaped(line),
+              renderText(line),
               "\n",
             ),
           )
-        : escaped(shown, true),
-    left(content.length - to, `more ${unit}`),
+        : renderText(visible, true),
+    omissionNote(content.length - to, `more ${unit}`),
   );
 }
 
 /** Whether a textarea preserves the text; it may alter control characters. @param {string | null} text */
 export const isEditable = (text) => text !== null && !/(?!\r\n|[\n\t])\p{Cc}/u.test(text);
 
-/** @param {{text: string | null, bytes: Uint8Array}} one */
+/** @param {{text: string | null, bytes: Uint8Array}} value */
 export const isLong = ({text, bytes}) => (text ?? bytes).length > PREVIEW_LENGTH;
