@@ -5,13 +5,18 @@ work=${WORK:-$root/bench/target/run}
 gramme=$root/gramme
 classes=$root/bench/target/quick/classes
 port=${PORT:-7070} # the local cluster and the other stores use the 400 ports from this one
+tls_port=$((port + 340))
 
-# Compiles the benchmarks and prints their class path.
-bench_classpath() {
-  (cd "$root" && ./mvnw -q -Dquick test-compile dependency:build-classpath -pl bench -am -Dmdep.outputFile=target/quick/classpath >&2) ||
-    return
-  printf '%s:%s' "$classes" "$(cat "$root/bench/target/quick/classpath")"
-}
+# Prints the class path of the benchmarks, after compiling them if a source file has changed.
+bench_classpath() (
+  cd "$root" || exit
+  local file=bench/target/quick/classpath sources=(pom.xml {common,ring,gossip,history,node,client,cli,testkit,bench}/{pom.xml,src})
+  if [ ! -f $file ] || [ -n "$(find "${sources[@]}" -newer $file -print -quit)" ]; then
+    ./mvnw -q -Dquick test-compile dependency:build-classpath -pl bench -am -Dmdep.outputFile=target/quick/classpath >&2 || exit
+    touch $file
+  fi
+  printf '%s:%s' "$classes" "$(cat $file)"
+)
 
 machine() {
   local cpu
@@ -40,14 +45,14 @@ start_gramme_tls() {
   for i in 1 2 3; do
     if [ $i = 1 ]; then
       GRAMME_DIR=$work/tls/1 GRAMME_NODE_OPTS=$node_opts GRAMME_NODE_SHARDS=1 \
-        "$gramme" init 127.0.0.1 127.0.0.2 127.0.0.3 --base-port 9070 >"$work/tls/joins"
+        "$gramme" init 127.0.0.1 127.0.0.2 127.0.0.3 --base-port "$tls_port" >"$work/tls/joins"
     else
       code=$(grep -A1 "^On 127.0.0.$i" "$work/tls/joins" | tail -n 1 | sed 's/.*join //')
       GRAMME_DIR=$work/tls/$i GRAMME_NODE_OPTS=$node_opts GRAMME_NODE_SHARDS=1 "$gramme" join "$code" >&2
     fi
   done
   curl -fsS --cacert "$work/tls/1/node/ca.crt" -H "Authorization: Bearer $(cat "$work/tls/1/node/admin.token")" \
-    -X PUT -H 'Content-Type: application/json' -d '{"siblings":"lww"}' https://127.0.0.1:9070/v1/buckets/ycsb >&2
+    -X PUT -H 'Content-Type: application/json' -d '{"siblings":"lww"}' "https://127.0.0.1:$tls_port/v1/buckets/ycsb" >&2
 }
 
 stop_gramme_tls() {

@@ -48,6 +48,10 @@ final class Contender {
     }
 
     static void checkOptions(Run run) {
+        if (run.builds.size() > 1) {
+            throw new IllegalArgumentException(
+                    "this scene measures one distribution; use bench/run scale requests --beside DIR to compare two");
+        }
         if (run.number("keys") <= run.number("clients")) {
             throw new IllegalArgumentException("--keys must exceed --clients, which is " + run.number("clients")
                     + ", but is " + run.number("keys"));

@@ -1,6 +1,7 @@
 package io.gramme.bench.scale;
 
 import io.gramme.client.AsyncBucket;
+import io.gramme.client.AsyncCounters;
 import io.gramme.client.Codec;
 import io.gramme.client.Context;
 import io.gramme.client.GrammeClient;
@@ -46,13 +47,13 @@ final class DocumentCluster {
             case "inc" -> increments("inc-", run.number("keys"));
             case "hot" -> increments("hot-", 1);
             case "read" -> reads();
-            case "add" -> adds();
             default -> throw new IllegalStateException("no workload " + workload);
         };
     }
 
     private Load.Workload increments(String prefix, int keys) {
-        Increments increments = new Increments(new GrammeCounterStore(client), tally, prefix, keys);
+        AsyncCounters<String> bucket = client.counters(DocumentsScene.BUCKET).async();
+        Increments increments = new Increments(key -> bucket.add(key, 1), bucket::get, tally, prefix, keys);
         counters.add(increments);
         return increments;
     }
@@ -71,14 +72,7 @@ final class DocumentCluster {
                 bytes(DocumentsScene.BUCKET), tally, keys, (key, json) -> documents.patch(key, Patch.merge(json)));
     }
 
-    /** There are more sets than requests in flight, so that adds rarely share a commit. */
-    private Load.Workload adds() {
-        SetAdds adds = new SetAdds(client, tally, 2 * run.number("clients"));
-        contender.afterEachTurn(adds::verifyAndRestore);
-        return adds;
-    }
-
     void verifyCounters() {
-        counters.forEach(increments -> increments.verify(contender.name));
+        counters.forEach(Increments::verify);
     }
 }

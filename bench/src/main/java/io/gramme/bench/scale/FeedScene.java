@@ -37,10 +37,6 @@ final class FeedScene {
 
     private static void checkOptions(Run run) {
         Contender.checkOptions(run);
-        if (run.builds.size() > 1) {
-            throw new IllegalArgumentException(
-                    "this scene measures one distribution; use bench/run scale writes --beside DIR to compare two");
-        }
         requireAtLeast(run, "keys", MIN_KEYS);
         requireAtLeast(run, "value-bytes", Long.BYTES);
         FeedCluster.idleOptions(run);

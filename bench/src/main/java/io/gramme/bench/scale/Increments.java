@@ -5,11 +5,13 @@ import io.gramme.testkit.load.Load;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /** Increments some counters in turn, and tracks the total that each must have. Thread-safe. */
 final class Increments implements Load.Workload {
-    private final CounterStore store;
+    private final Function<String, CompletableFuture<?>> addOne;
+    private final Function<String, CompletableFuture<Long>> read;
     private final Tally tally;
     private final String prefix;
     private final int keys;
@@ -17,8 +19,14 @@ final class Increments implements Load.Workload {
     private final AtomicLongArray acknowledged;
     private final AtomicLongArray unknown;
 
-    Increments(CounterStore store, Tally tally, String prefix, int keys) {
-        this.store = store;
+    Increments(
+            Function<String, CompletableFuture<?>> addOne,
+            Function<String, CompletableFuture<Long>> read,
+            Tally tally,
+            String prefix,
+            int keys) {
+        this.addOne = addOne;
+        this.read = read;
         this.tally = tally;
         this.prefix = prefix;
         this.keys = keys;
@@ -26,14 +34,14 @@ final class Increments implements Load.Workload {
         this.unknown = new AtomicLongArray(keys);
     }
 
-    String key(int index) {
+    private String key(int index) {
         return prefix + Values.key(index);
     }
 
     @Override
     public CompletableFuture<?> next() {
         int index = (int) (sent.getAndIncrement() % keys);
-        return tally.change(store.increment(key(index))).whenComplete((result, failure) -> {
+        return tally.change(addOne.apply(key(index))).whenComplete((result, failure) -> {
             if (failure == null) {
                 acknowledged.incrementAndGet(index);
             } else if (tally.isUnknown(failure)) {
@@ -45,24 +53,20 @@ final class Increments implements Load.Workload {
     /**
      * Throws unless each counter has every acknowledged increment, and no others except those of unknown outcome. Call
      * it while no increment is in flight.
-     *
-     * @return the sum of the counters
      */
-    long verify(String storeName) {
+    void verify() {
         AtomicLong total = new AtomicLong();
         Burst.run(
                 keys,
                 KeyRange.CONCURRENCY,
-                index -> store.get(key(index)).thenAccept(value -> {
+                index -> read.apply(key(index)).thenAccept(value -> {
                     total.addAndGet(value);
                     if (value < acknowledged.get(index) || value > acknowledged.get(index) + unknown.get(index)) {
                         tally.wrong(describe(key(index), value, acknowledged.get(index), unknown.get(index)));
                     }
                 }));
-        tally.requireNoWrongResult(storeName);
-        System.out.println(storeName + ": "
-                + describe("the sum of " + prefix + "*", total.get(), sum(acknowledged), sum(unknown)));
-        return total.get();
+        tally.requireNoWrongResult("Gramme");
+        System.out.println(describe("the sum of " + prefix + "*", total.get(), sum(acknowledged), sum(unknown)));
     }
 
     private static String describe(String subject, long value, long acknowledged, long unknown) {

@@ -36,7 +36,7 @@ final class LatestScene {
             throw new IllegalArgumentException("--items must be at least " + LIMIT + ", not " + run.number("items"));
         }
         NodeUsage.requireDiskSpace(3L * (run.builds.size() + 1) * run.dataBytes() * run.number("items"));
-        OtherStore cassandra = OtherStore.startCassandra("periodic");
+        OtherStore cassandra = OtherStore.startCassandra();
         Timelines timelines = cassandra.connect(Timelines.class, "CassandraTimelines");
         List<Store> stores = new ArrayList<>();
         stores.add(new Store("Cassandra", run.builds.get(run.builds.size() - 1), timelines, cassandra.pids()));

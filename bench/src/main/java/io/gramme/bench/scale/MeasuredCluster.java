@@ -27,12 +27,12 @@ final class MeasuredCluster implements AutoCloseable {
 
     final Run.Build build;
     final RealCluster nodes;
-    private final int valueBytes;
+    private final CommandOptions options;
     private final List<GrammeClient> clients = new ArrayList<>();
 
     MeasuredCluster(Run.Build build, int count, CommandOptions options) {
         this.build = build;
-        this.valueBytes = options.number("value-bytes");
+        this.options = options;
         this.nodes = RealCluster.builder()
                 .nodes(count)
                 .set("node.shards", options.text("shards"))
@@ -102,7 +102,7 @@ final class MeasuredCluster implements AutoCloseable {
     /** Returns a range of keys with its own client, as a separate application would have. */
     KeyRange keys(String prefix, int count) {
         Bucket<String, byte[]> bucket = client(nodes.clientBuilder()).bucket(BUCKET, Codec.utf8(), Codec.bytes());
-        return new KeyRange(bucket.async(), prefix, count, valueBytes);
+        return new KeyRange(bucket.async(), prefix, count, options.number("value-bytes"));
     }
 
     /** Returns the options of a write that waits for all replicas. */
@@ -143,9 +143,9 @@ final class MeasuredCluster implements AutoCloseable {
         return nodes.running().stream().mapToLong(NodeUsage::cpuNanos).sum();
     }
 
-    /** Waits a limited time for background work to end, so that it does not disturb the next measurement. */
+    /** Waits for background work to end, so that it does not disturb the next measurement; at most {@code --warm}. */
     void awaitQuiet() throws InterruptedException {
-        for (int i = 0; i < MAX_QUIET_WAIT_SECONDS; i++) {
+        for (int i = 0; i < Math.min(MAX_QUIET_WAIT_SECONDS, options.number("warm")); i++) {
             long before = cpuNanos();
             TimeUnit.SECONDS.sleep(1);
             if (cpuNanos() - before

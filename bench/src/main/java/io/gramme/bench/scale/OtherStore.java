@@ -36,10 +36,9 @@ final class OtherStore implements AutoCloseable {
         this.directory = WORK.resolve(name);
     }
 
-    /** @param commitLogSync {@code periodic}, or {@code batch} for an fsync before each response */
-    static OtherStore startCassandra(String commitLogSync) throws IOException, InterruptedException {
+    static OtherStore startCassandra() throws IOException, InterruptedException {
         OtherStore store = new OtherStore("cassandra", BASE_PORT + 331);
-        return store.start(store.directory.toString(), commitLogSync, Integer.toString(store.port));
+        return store.start(store.directory.toString(), Integer.toString(store.port));
     }
 
     /** @param tools the directory that contains etcd, or an empty string to search the PATH */

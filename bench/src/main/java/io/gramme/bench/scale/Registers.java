@@ -15,10 +15,8 @@ public interface Registers<V> extends AutoCloseable {
 
     CompletableFuture<Optional<Entry<V>>> get(String key);
 
-    /** Writes a value without a condition, if the store has a linearizable operation for that. */
-    default CompletableFuture<?> put(String key, byte[] value) {
-        throw new UnsupportedOperationException("this store's linearizable writes need a condition");
-    }
+    /** Writes a value without a condition. */
+    CompletableFuture<?> put(String key, byte[] value);
 
     /** Returns the new version, or nothing if the key exists. */
     CompletableFuture<Optional<V>> create(String key, byte[] value);

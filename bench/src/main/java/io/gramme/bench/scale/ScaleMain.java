@@ -22,7 +22,6 @@ public final class ScaleMain {
                     "requests",
                     "keys=50000 value-bytes=1000 rate=2500 warm=120 rounds=3 seconds=25",
                     SpeedScenes::requests),
-            new Scene("writes", "nodes=3 keys=100000 value-bytes=100 puts=20000 warm=150 rounds=16", WritesScene::run),
             new Scene("lists", "keys=1000000 few=1000 value-bytes=100 warm=60 rounds=10 seconds=1", ListsScene::run),
             new Scene(
                     "ranges",

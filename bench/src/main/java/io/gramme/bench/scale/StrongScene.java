@@ -6,16 +6,14 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Compares strong keys with Gramme's plain puts, with Cassandra and with etcd. Gramme's cluster runs throughout. Each
- * other store runs only during its own comparison, in which the two take turns.
+ * Compares strong keys with Gramme's plain puts and with etcd. Gramme's cluster runs throughout. etcd runs only during
+ * its own comparison, in which the two take turns.
  */
 final class StrongScene {
-    private static final List<String> BASELINES = List.of("plain", "cassandra", "etcd");
-    private static final List<String> WORKLOADS =
-            List.of("read", "create", "cas", "cold", "put", "add", "counter", "lock", "kill");
-    private static final List<String> OF_ALL_STORES = List.of("read", "create", "cas", "counter", "lock");
-    private static final List<String> AGAINST_PLAIN_PUTS = List.of("put", "add", "counter", "cas", "cold");
-
+    private static final List<String> BASELINES = List.of("plain", "etcd");
+    private static final List<String> WORKLOADS = List.of("read", "create", "cas", "put", "add", "lock", "kill");
+    private static final List<String> AGAINST_ETCD = List.of("read", "create", "cas", "lock");
+    private static final List<String> AGAINST_PLAIN_PUTS = List.of("put", "add", "cas");
     static final String DEFAULTS = "against=" + String.join(",", BASELINES) + " workloads="
             + String.join(",", WORKLOADS)
             + " clients=64 keys=5000 value-bytes=100 warm=120 rounds=5 millis=1500 kills=3 probes=800 rate= tools=";
@@ -38,9 +36,6 @@ final class StrongScene {
         StrongScene scene = new StrongScene(run);
         scene.checkOptions();
         scene.compareStrongKeys();
-        if (run.builds.size() > 1) {
-            WritesScene.runAfter(run, 2 * run.number("rounds"));
-        }
     }
 
     private void checkOptions() throws InterruptedException {
@@ -57,16 +52,13 @@ final class StrongScene {
 
     /** etcd comes last, because Gramme's nodes are cold again after the kills. */
     private void compareStrongKeys() throws Exception {
-        List<String> shared = chosen(OF_ALL_STORES);
+        List<String> shared = chosen(AGAINST_ETCD);
         List<String> own = against.isEmpty()
                 ? workloads.stream().filter(name -> !name.equals("kill")).toList()
                 : against.contains("plain") ? chosen(AGAINST_PLAIN_PUTS) : List.of();
-        try (MeasuredCluster cluster = run.cluster(run.builds.get(run.builds.size() - 1), 3)) {
+        try (MeasuredCluster cluster = run.cluster(run.builds.get(0), 3)) {
             StrongCluster gramme = warmUp(cluster.start(), own, shared);
             compareWithPlainPuts(gramme, own);
-            if (against.contains("cassandra") && !shared.isEmpty()) {
-                compareWithCassandra(gramme, shared);
-            }
             if (against.contains("etcd")) {
                 compareWithEtcd(gramme, shared);
             } else if (workloads.contains("kill")) {
@@ -74,7 +66,7 @@ final class StrongScene {
                     kill(gramme);
                 }
             }
-            gramme.registers.verifyCounters();
+            gramme.adds.verify();
         }
     }
 
@@ -82,19 +74,12 @@ final class StrongScene {
             throws InterruptedException {
         long end = Run.inSeconds(run.number("warm"));
         StrongCluster gramme = new StrongCluster(run, cluster);
-        if (own.contains("cold")) {
-            gramme.createColdKeys(run.number("rounds") + 1);
-        }
         // The kills are measured with puts.
         List<String> all = Stream.of(own, shared, List.of(against.contains("plain") ? "plain" : "put"))
                 .flatMap(List::stream)
-                .map(name -> name.equals("cold") ? "create" : name)
                 .distinct()
                 .toList();
         gramme.contender.warmUp(all, end);
-        if (own.contains("cold")) {
-            gramme.warmUpOnColdKeys();
-        }
         return gramme;
     }
 
@@ -103,24 +88,15 @@ final class StrongScene {
             throws IOException, InterruptedException {
         boolean hasBaseline = against.contains("plain");
         for (int round = 0; round < run.number("rounds") && !names.isEmpty(); round++) {
-            double plain = hasBaseline ? gramme.contender.measure("plain puts", gramme.turn("plain"), List.of()) : 0;
+            double plain =
+                    hasBaseline ? gramme.contender.measure("plain puts", gramme.contender.turn("plain"), List.of()) : 0;
             for (String name : names) {
                 String row = hasBaseline ? name + ", against plain puts" : name;
-                double rate = gramme.contender.measure(row, gramme.turn(name), List.of());
+                double rate = gramme.contender.measure(row, gramme.contender.turn(name), List.of());
                 if (hasBaseline) {
                     run.report.add("ratio", row, rate / plain);
                 }
             }
-        }
-    }
-
-    private void compareWithCassandra(StrongCluster gramme, List<String> names) throws Exception {
-        try (OtherStore cassandra = OtherStore.startCassandra("batch");
-                Registers<?> store = cassandra.connect(Registers.class, "CassandraRegisters")) {
-            long end = Run.inSeconds(run.number("warm"));
-            RegisterWorkloads<?> other = new RegisterWorkloads<>(run, "Cassandra", store, cassandra::pids);
-            other.contender.warmUp(names, end);
-            alternate(gramme.contender, other, names);
         }
     }
 
@@ -129,9 +105,9 @@ final class StrongScene {
                 Registers<?> store = etcd.connect(Registers.class, "EtcdRegisters")) {
             // Only its client has a JIT compiler.
             long end = Run.inSeconds(run.number("warm") / 4.0);
-            RegisterWorkloads<?> other = new RegisterWorkloads<>(run, "etcd", store, etcd::pids);
+            Contender other = RegisterWorkloads.prepare(run, "etcd", store, etcd::pids);
             if (!names.isEmpty()) {
-                other.contender.warmUp(names, end);
+                other.warmUp(names, end);
                 alternate(gramme.contender, other, names);
             }
             for (int round = 0; round < run.number("kills") && workloads.contains("kill"); round++) {
@@ -142,9 +118,8 @@ final class StrongScene {
         }
     }
 
-    private void alternate(Contender gramme, RegisterWorkloads<?> registers, List<String> names)
+    private void alternate(Contender gramme, Contender other, List<String> names)
             throws IOException, InterruptedException {
-        Contender other = registers.contender;
         for (int round = 0; round < run.number("rounds"); round++) {
             for (String name : names) {
                 String row = name + ", Gramme against " + other.name;
@@ -153,7 +128,6 @@ final class StrongScene {
                 run.report.add("ratio", row, rate / baseline);
             }
         }
-        registers.verifyCounters();
     }
 
     private double kill(StrongCluster gramme) throws IOException, InterruptedException {

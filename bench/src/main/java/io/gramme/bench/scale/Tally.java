@@ -28,12 +28,12 @@ final class Tally {
         return failure instanceof GrammeException known && known.outcome() != Outcome.NONE;
     }
 
-    /** Counts an operation. A result of false, from a comparison that another client won, is neither kind of outcome. */
+    /** Counts an operation. */
     CompletableFuture<?> count(CompletableFuture<?> operation) {
         return operation.whenComplete((result, failure) -> {
             if (failure != null) {
                 failures.increment();
-            } else if (!Boolean.FALSE.equals(result)) {
+            } else {
                 successes.increment();
             }
         });

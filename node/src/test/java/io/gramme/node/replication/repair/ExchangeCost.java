@@ -114,38 +114,13 @@ final class ExchangeCost {
     }
 
     /** The cost of one exchange. */
-    record Cost(
-            ExchangeResult result,
-            long messages,
-            long otherBytes,
-            long recordBytes,
-            double seconds,
-            double cpuSeconds) {
-        /** Returns the combined cost of two consecutive exchanges. */
-        Cost and(Cost other) {
-            ExchangeResult both = new ExchangeResult(
-                    result.pulled() + other.result.pulled(),
-                    result.pushed() + other.result.pushed(),
-                    result.bytes() + other.result.bytes(),
-                    result.complete() && other.result.complete(),
-                    false,
-                    null);
-            return new Cost(
-                    both,
-                    messages + other.messages,
-                    otherBytes + other.otherBytes,
-                    recordBytes + other.recordBytes,
-                    seconds + other.seconds,
-                    cpuSeconds + other.cpuSeconds);
-        }
-    }
+    record Cost(ExchangeResult result, long messages, long otherBytes, long recordBytes, double seconds) {}
 
     Cost exchange(int from, int partition) {
         long messagesBefore = messages;
         long bytesBefore = messageBytes;
         long recordsBefore = recordBytes;
         long startNanos = cluster.loop.nowNanos();
-        long cpu = System.nanoTime();
         List<ExchangeResult> ended = new ArrayList<>();
         repairs.get(from).exchange(partition, 1 - from, Task.REPAIR, ended::add);
         while (ended.isEmpty() && cluster.loop.step()) {
@@ -161,7 +136,6 @@ final class ExchangeCost {
                 messages - messagesBefore,
                 messageBytes - bytesBefore - records,
                 records,
-                (cluster.loop.nowNanos() - startNanos) / 1e9,
-                (System.nanoTime() - cpu) / 1e9);
+                (cluster.loop.nowNanos() - startNanos) / 1e9);
     }
 }
