@@ -10,11 +10,13 @@ public final class AntiEntropyFigures {
         System.out.println("| differing keys | messages | bytes without the records | bytes of records |");
         System.out.println("|---|---|---|---|");
         for (int differing : new int[] {0, 1, 1_000}) {
+            // A single key is the case of ExchangeCostTest.
+            boolean single = differing == 1;
             ExchangeCost owners = new ExchangeCost(1, 1_000_000, "v", false, 0);
             for (int i = 0; i < differing; i++) {
-                owners.change(i % 2, i * 7, RepairWorld.record(2, 1, "other"));
+                owners.change(i % 2, single ? 4_711 : i * 7, RepairWorld.record(2, 1, "other"));
             }
-            Cost cost = owners.exchange(0, 0);
+            Cost cost = owners.exchange(single ? 1 : 0, 0);
             System.out.printf(
                     "| %,d | %,d | %,d | %,d |%n", differing, cost.messages(), cost.otherBytes(), cost.recordBytes());
         }
